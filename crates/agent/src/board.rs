@@ -294,7 +294,7 @@ impl Board {
         let state = elections.get(election)?;
         match &state.candidacy {
             Candidacy::Yields(host) => {
-                Some(wire::reach::yields(election, host, state.maintenance, state.handicap.as_ref()))
+                Some(wire::reach::yield_note(election, host, state.maintenance, state.handicap.as_ref()))
             }
             Candidacy::Isolated => Some(isolation_note(election)),
             Candidacy::Unknown | Candidacy::Eligible => {
@@ -323,7 +323,7 @@ impl Board {
         Some(match state.candidacy {
             _ if !verdict.ok => verdict,
             Candidacy::Yields(host) => {
-                failed(wire::reach::yields(election, &host, state.maintenance, state.handicap.as_ref()))
+                failed(wire::reach::yield_note(election, &host, state.maintenance, state.handicap.as_ref()))
             }
             Candidacy::Isolated => failed(isolation_note(election)),
             Candidacy::Unknown if !state.address.is_some_and(host_system::probes::holds) => {

@@ -34,7 +34,7 @@ pub struct ElectionGroupState {
     pub outdated: Option<u64>,
     /// This host is in maintenance, which explains why it yields.
     pub maintenance: bool,
-    pub handicap: Option<wire::reach::Handicap>,
+    pub handicap: Option<wire::reach::Degradation>,
     /// It is the established holder of the address.
     pub incumbent: bool,
     /// The member that takes over because the rows of this writer may differ.

@@ -50,9 +50,9 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     };
     match probe.kind {
         ProbeKind::Galera { members } if !config.writers.is_empty() => start_galera(probe, members, config, board),
-        ProbeKind::Galera { members } => {
-            start_standalone(probe, board, move |session| Status::read(session).map(|status| status.judge(members)))
-        }
+        ProbeKind::Galera { members } => start_standalone(probe, board, move |session| {
+            Status::read(session).map(|status| status.probe_result(members))
+        }),
         ProbeKind::Mariadb => start_standalone(probe, board, host_database::mariadb::probe_writable_with),
         _ => checks::start(DATABASE, &config.database, checks::VERDICT, board),
     }
@@ -108,7 +108,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             let mut member = member(now, &reading, &config.writers);
             let client_committed = reading.as_ref().is_ok_and(|(status, _)| activity.has_committed(status));
             member.sending = reading.as_ref().is_ok_and(|(status, _)| activity.is_sending(status, now));
-            let doubtful = host_database::galera::is_doubtful();
+            let doubtful = host_database::galera::has_suspect_data();
             if member.fitness != Fitness::Unfit && doubtful {
                 member.fitness = Fitness::Doubtful;
             }
@@ -147,13 +147,13 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
                 grants.query_writer(row, now);
             }
             let invocation = host_system::systemd::invocation(UNIT);
-            if !matches!(&reading, Err(SessionError::Silent(error)) if error.starts_with(NO_SOCKET)) {
+            if !matches!(&reading, Err(SessionError::Unresponsive(error)) if error.starts_with(NO_SOCKET)) {
                 last_listening.clone_from(&invocation);
             }
             let is_starting = invocation.is_some() && invocation != last_listening;
             let seen = match &reading {
-                Ok((status, _)) => status.judge(members),
-                Err(error) => host_database::galera::silent(error, is_starting),
+                Ok((status, _)) => status.probe_result(members),
+                Err(error) => host_database::galera::unresponsive_result(error, is_starting),
             };
             if let Some(cause) = reading.as_ref().ok().and_then(|(status, _)| delay_cause(status, canary.age(now))) {
                 board.writes.blocked_by(cause);
@@ -188,7 +188,7 @@ fn read_member(session: &mut Session) -> Reading {
     let status = Status::read(session)?;
     match writer::read(session) {
         // Propagated so that the broken connection is dropped before the next probe.
-        Err(SessionError::Silent(why)) => Err(SessionError::Silent(why)),
+        Err(SessionError::Unresponsive(why)) => Err(SessionError::Unresponsive(why)),
         row => Ok((status, row)),
     }
 }
@@ -375,7 +375,7 @@ fn execute_writes(me: &str, request_rx: &mpsc::Receiver<Action>, result_tx: &mps
         });
         let outcome = match written {
             Ok(true) => Outcome::Done,
-            Err(SessionError::Silent(_)) => Outcome::Unknown,
+            Err(SessionError::Unresponsive(_)) => Outcome::Unknown,
             Ok(false) | Err(_) => Outcome::Refused,
         };
         if let (Action::Claim { seen, .. }, Outcome::Done) = (action, outcome) {
@@ -398,7 +398,7 @@ fn start_catch_up_checker() -> Result<(mpsc::Sender<()>, mpsc::Receiver<bool>), 
     worker::start("keeper", move || {
         let mut connection = LazySession::new(CATCH_UP_TIMEOUT);
         for () in request_rx {
-            if result_tx.send(connection.with(writer::keep_up).is_ok()).is_err() {
+            if result_tx.send(connection.with(writer::wait_until_applied).is_ok()).is_err() {
                 return;
             }
         }
@@ -436,11 +436,11 @@ mod tests {
 
     #[test]
     fn an_unresponsive_server_is_unfit_with_a_note() {
-        let reading: Reading = Err(SessionError::Silent("refused".into()));
+        let reading: Reading = Err(SessionError::Unresponsive("refused".into()));
         let member = member(Duration::ZERO, &reading, &writers());
         assert_eq!(member.fitness, Fitness::Unfit);
         let decision = Election::new("a", vec!["a".into()]).step(&member);
-        let seen = ProbeResult::bad(SessionError::Silent("refused".into()).note());
+        let seen = ProbeResult::bad(SessionError::Unresponsive("refused".into()).note());
         let answer = answer(&decision, &seen, &reading);
         assert!(!answer.ok);
         assert_eq!(answer.note.unwrap().code, "database-silent");

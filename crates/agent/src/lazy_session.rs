@@ -18,8 +18,8 @@ impl LazySession {
         &mut self,
         work: impl FnOnce(&mut Session) -> Result<T, SessionError>,
     ) -> Result<T, SessionError> {
-        let done = work(Session::kept(&mut self.session, self.timeout)?);
-        if matches!(done, Err(SessionError::Silent(_))) {
+        let done = work(Session::reuse_or_open(&mut self.session, self.timeout)?);
+        if matches!(done, Err(SessionError::Unresponsive(_))) {
             self.session = None;
         }
         done

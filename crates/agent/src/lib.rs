@@ -41,7 +41,7 @@ pub use board::{Answer, Board, Verdict};
 pub use components::agent_config::Config;
 use host_system::clock;
 pub use routes::router;
-pub use verdict_query::ask;
+pub use verdict_query::query_verdict;
 
 /// The name of the agent's configuration file.
 pub const CONFIG: &str = "agent.json";

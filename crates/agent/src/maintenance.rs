@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use host_system::maintenance::{maintained, save_learned};
+use host_system::maintenance::{current_list, save_learned};
 
 use crate::board::Board;
 use crate::{Error, worker};
@@ -18,7 +18,7 @@ pub fn start(board: &Arc<Board>) -> Result<(), Error> {
     worker::start("maintenance", move || {
         let mut has_warned = false;
         loop {
-            let stored = maintained();
+            let stored = current_list();
             let stored_ms = stored.changed_ms;
             board.adopt_maintenance(stored);
             let newest = board.maintenance();

@@ -6,7 +6,7 @@ use std::fmt::Write;
 use components::Gauge;
 use components::agent_config::Metric;
 use wire::database::pause;
-use wire::maintenance::Maintained;
+use wire::maintenance::MaintenanceEntry;
 use wire::{AWAITED, ProbeReport, reading};
 
 use crate::board::{Answer, Board};
@@ -72,7 +72,7 @@ pub fn render(board: &Board) -> String {
             write_sample(&mut text, metric, &[("component", "agent"), ("name", "answers")], 1);
         }
     }
-    let waiting = |m: &Maintained| m.quiet && host_system::clock::now_ms() - m.since_ms < MAINTENANCE_LIMIT_MS;
+    let waiting = |m: &MaintenanceEntry| m.quiet && host_system::clock::now_ms() - m.since_ms < MAINTENANCE_LIMIT_MS;
     for (index, host) in board.maintenance().hosts.into_iter().filter(waiting).map(|m| m.host).enumerate() {
         if index == 0 {
             write_header(

@@ -7,10 +7,10 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
-use failover::galera::quarantine::{Condition, Observation, Quarantine, Standing};
+use failover::galera::quarantine::{Condition, MemberStatus, Observation, Quarantine};
 use host_database::galera::{self, MemberReport, QuarantineReport, Status};
 use host_database::mariadb::{DATA, UNIT};
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use host_system::{disk, network_quality, pause, systemd};
 use wire::network::Impairment;
 use wire::{AGENT_PORT, Note};
@@ -89,7 +89,7 @@ impl Monitor {
         self.publish(condition)?;
         self.quarantine.decide(&seen, || peers().into_iter().map(|peer| peer.condition).collect());
         let isolated = self.quarantine.is_isolated();
-        if self.applied != Some(isolated) && seen.standing != Standing::Unknown {
+        if self.applied != Some(isolated) && seen.standing != MemberStatus::Unknown {
             tracing::info!(isolated, ?seen, "changing this member's isolation");
             // Published first, so that a restarted daemon does not leave the server isolated.
             self.applied = None;
@@ -123,7 +123,7 @@ impl Monitor {
         let has_backlog = status.as_ref().and_then(|status| status.number("wsrep_local_recv_queue")) > Some(0);
         self.waits_for_space = may_block
             && idle >= HEARTBEAT_INTERVAL
-            && ((self.waits_for_space && has_backlog) || disk::full(Path::new(DATA)));
+            && ((self.waits_for_space && has_backlog) || disk::is_full(Path::new(DATA)));
         let blocked = if self.waits_for_space {
             Some(Note::new("galera-waits-for-space").with("path", DATA))
         } else {
@@ -134,7 +134,7 @@ impl Monitor {
         let delay = if tests_disk { delay.max(self.flush_delay()) } else { delay };
         Observation {
             now,
-            standing: status.map_or(Standing::Unknown, |status| status.standing()),
+            standing: status.map_or(MemberStatus::Unknown, |status| status.standing()),
             delay,
             fault: link.or(blocked),
             // One short outage of the writer's link costs less than a failover.
@@ -144,7 +144,7 @@ impl Monitor {
     }
 
     fn impairment(&mut self) -> Option<Impairment> {
-        let (report, now) = (network_quality::own(&self.host, peer_addresses), clock::now());
+        let (report, now) = (network_quality::own_link_report(&self.host, peer_addresses), clock::now());
         match report {
             Some(report) => self.reported_impairment = report.own_impairment().map(|it| (it, now)),
             None => drop(self.reported_impairment.take_if(|(_, at)| now > *at + SQL_TIMEOUT)),
@@ -183,7 +183,7 @@ impl Monitor {
             _ => return,
         };
         self.recorded = !self.recorded;
-        notice_repair(Some("galera"), note);
+        record_repair(Some("galera"), note);
     }
 }
 

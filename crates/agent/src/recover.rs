@@ -12,12 +12,14 @@ use std::sync::{Arc, PoisonError};
 use std::time::{Duration, Instant};
 
 use components::agent_config::Recovery as Config;
-use failover::galera::{Act, Position, Report, Shutdown, Since, SplitDetector, State, can_rejoin, decide};
-use host_database::galera::{self, Blocker, Doing, QuarantineReport, preserve, safeguards};
+use failover::galera::{
+    Position, ProgressTracker, RecoveryAction, Report, Shutdown, SplitDetector, State, can_rejoin, decide,
+};
+use host_database::galera::{self, Blocker, MemberActivity, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
 use host_database::mariadb::{Session, log_files, orphans, root_login};
 use host_etcd::{Change, Client, Compare, Entry, EtcdError, Swap, Txn};
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use host_system::pause;
 use wire::facts::GaleraPosition;
 use wire::{AGENT_PORT, Note};
@@ -64,7 +66,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         lease: None,
         lock: None,
         published: None,
-        since: Since::default(),
+        since: ProgressTracker::default(),
         stopped: None,
         shutdown: Shutdown::default(),
         last_note: None,
@@ -94,7 +96,7 @@ fn upkeep(host: &str) {
     let (mut last_epoch, mut was_missing, mut split) = (None, false, SplitDetector::default());
     loop {
         std::thread::sleep(ROUND_INTERVAL / 2);
-        let Ok(session) = Session::kept(&mut cached_session, REQUEST_TIMEOUT) else { continue };
+        let Ok(session) = Session::reuse_or_open(&mut cached_session, REQUEST_TIMEOUT) else { continue };
         let (row, is_paused) = (galera::writer::read(session), pause::current().is_some());
         // A dump that is being loaded drops the table only for a moment.
         let is_missing = galera::writer::is_missing(&row);
@@ -143,7 +145,7 @@ fn watch_for_bypass() {
         if let Err(error) = guard.write_marker() {
             tracing::warn!(%error, "cannot record that this member may have unreplicated writes");
         }
-        let Ok(session) = Session::kept(&mut cached_session, REQUEST_TIMEOUT) else { continue };
+        let Ok(session) = Session::reuse_or_open(&mut cached_session, REQUEST_TIMEOUT) else { continue };
         let checked = guard.check(session).map_err(Into::into).and(galera::note_switched_off(session));
         let Err(error) = checked else { continue };
         if session.connection().ping().is_err() {
@@ -172,7 +174,7 @@ fn scan_for_hazards() {
 
 /// The epoch in which this host is the writer.
 fn local_writer_epoch(session: &mut Option<Session>, me: &str) -> Option<u64> {
-    let row = Session::kept(session, PROBE_TIMEOUT).and_then(galera::writer::read);
+    let row = Session::reuse_or_open(session, PROBE_TIMEOUT).and_then(galera::writer::read);
     if row.is_err() {
         *session = None;
     }
@@ -188,7 +190,7 @@ struct Recovery {
     lock: Option<u64>,
     /// The report that is stored in etcd.
     published: Option<Report>,
-    since: Since,
+    since: ProgressTracker,
     /// When the member was stopped, and its position then. The position is determined once per stop.
     stopped: Option<(String, GaleraPosition)>,
     shutdown: Shutdown,
@@ -198,7 +200,7 @@ struct Recovery {
 
 impl Recovery {
     fn run_round(&mut self) {
-        let doing = galera::doing();
+        let doing = galera::current_activity();
         let forced = self.force_stuck_stop(&doing);
         let own = self.report(doing);
         let note = match forced.and_then(|()| self.step(&own)) {
@@ -215,45 +217,49 @@ impl Recovery {
         if note != self.last_note {
             tracing::info!(word = note.as_ref().map(ToString::to_string), state = ?own.state, "recovery state changed");
         }
-        if let Err(error) = galera::say(note.as_ref()) {
+        if let Err(error) = galera::publish_blocked_note(note.as_ref()) {
             tracing::warn!(%error, "cannot publish this member's recovery state");
         }
         self.last_note = note;
     }
 
-    fn force_stuck_stop(&mut self, doing: &Doing) -> Result<(), RoundError> {
-        let leaving = if let Doing::Leaves(written) = doing { Some(*written) } else { None };
+    fn force_stuck_stop(&mut self, doing: &MemberActivity) -> Result<(), RoundError> {
+        let leaving = if let MemberActivity::Leaves(written) = doing { Some(*written) } else { None };
         if self.shutdown.is_stuck(leaving, pause::current().is_some(), clock::now()) {
-            notice_repair(Some("galera"), Note::new("history-galera-stop-forced"));
+            record_repair(Some("galera"), Note::new("history-galera-stop-forced"));
             galera::force_stop()?;
         }
         Ok(())
     }
 
     /// Builds this member's current report.
-    fn report(&mut self, doing: Doing) -> Report {
+    fn report(&mut self, doing: MemberActivity) -> Report {
         // A quarantined member is not stuck.
         if QuarantineReport::current().is_some_and(|report| report.note.is_some()) {
-            self.since = Since::default();
+            self.since = ProgressTracker::default();
         }
-        let catching_up = if let Doing::Runs { catching_up, .. } = doing { catching_up } else { None };
+        let catching_up = if let MemberActivity::Runs { catching_up, .. } = doing { catching_up } else { None };
         let (state, position) = match doing {
-            Doing::Runs { primary, uuid, .. } => {
+            MemberActivity::Runs { primary, uuid, .. } => {
                 let position = GaleraPosition { uuid, formed: true, ..GaleraPosition::default() };
                 (if primary { State::Primary } else { State::Outside }, position)
             }
-            Doing::Waits => (State::Waiting, galera::group()),
-            Doing::Busy | Doing::Leaves(_) => (State::Busy, galera::group()),
-            Doing::Failed => (State::Failed, galera::group()),
-            Doing::Held(position) => (State::Held, position),
-            Doing::Stopped(at) => {
+            MemberActivity::Waits => (State::Waiting, galera::group()),
+            MemberActivity::Busy | MemberActivity::Leaves(_) => (State::Busy, galera::group()),
+            MemberActivity::Failed => (State::Failed, galera::group()),
+            MemberActivity::Held(position) => (State::Held, position),
+            MemberActivity::Stopped(at) => {
                 if self.stopped.as_ref().is_none_or(|(then, _)| *then != at) {
                     self.stopped = Some((at, galera::position()));
                 }
                 (State::Stopped, self.stopped.as_ref().map(|(_, p)| p.clone()).unwrap_or_default())
             }
         };
-        Report { state, lasting: self.since.lasts(state, catching_up, clock::now()), position: to_position(&position) }
+        Report {
+            state,
+            lasting: self.since.is_stuck(state, catching_up, clock::now()),
+            position: to_position(&position),
+        }
     }
 
     /// Publishes the report, reads the others, decides and acts. Returns a note for the operator.
@@ -272,49 +278,51 @@ impl Recovery {
         let locked = entries.iter().any(|e| e.key == LOCK);
         let reports = reports(&entries);
         let act = decide(&self.config.host, &self.config.members, &reports, locked);
-        if act == Act::Rejoin && !can_rejoin(&reports, is_reachable) {
+        if act == RecoveryAction::Rejoin && !can_rejoin(&reports, is_reachable) {
             return Ok(None);
         }
-        if !matches!(act, Act::Nothing | Act::Say(_)) {
+        if !matches!(act, RecoveryAction::Nothing | RecoveryAction::Report(_)) {
             if pause::current().is_some() {
                 return Ok(Some(Note::new("galera-recovery-paused")));
             }
-            if let Some(refusal) = matches!(act, Act::Join | Act::Rejoin).then(preserve::restart_refusal).flatten() {
+            if let Some(refusal) =
+                matches!(act, RecoveryAction::Join | RecoveryAction::Rejoin).then(preserve::restart_refusal).flatten()
+            {
                 return Ok(Some(refusal));
             }
             // etcd may have taken seconds, in which the member found its group or was stopped by hand.
-            if self.report(galera::doing()).state != own.state {
+            if self.report(galera::current_activity()).state != own.state {
                 return Ok(self.last_note.clone());
             }
             tracing::info!(?act, ?reports, "recovering");
         }
         match act {
-            Act::Nothing => return Ok(None),
-            Act::Say(note) => return Ok(Some(note)),
-            Act::Hold => {
-                notice_repair(Some("galera"), Note::new("history-galera-held"));
+            RecoveryAction::Nothing => return Ok(None),
+            RecoveryAction::Report(note) => return Ok(Some(note)),
+            RecoveryAction::Hold => {
+                record_repair(Some("galera"), Note::new("history-galera-held"));
                 galera::hold()?;
             }
-            Act::Join => galera::join()?,
-            Act::Rejoin => {
-                notice_repair(Some("galera"), Note::new("history-galera-restarted"));
+            RecoveryAction::Join => galera::join()?,
+            RecoveryAction::Rejoin => {
+                record_repair(Some("galera"), Note::new("history-galera-restarted"));
                 galera::rejoin()?;
             }
-            Act::Lead => {
+            RecoveryAction::Lead => {
                 if self.lock(&entries, Instant::now() + REQUEST_TIMEOUT)? {
                     galera::lead(&self.config.flag, &self.config.lead)?;
-                    notice_repair(Some("galera"), Note::new("history-galera-recovered"));
+                    record_repair(Some("galera"), Note::new("history-galera-recovered"));
                 }
             }
         }
         // Restart the timer, regardless of the action's outcome.
-        self.since = Since::default();
-        if matches!(act, Act::Join | Act::Rejoin) {
+        self.since = ProgressTracker::default();
+        if matches!(act, RecoveryAction::Join | RecoveryAction::Rejoin) {
             return Ok(Some(Note::new("galera-rejoins")));
         }
         Ok(Some(
             Note::new("galera-recovery-under-way")
-                .with("leader", if act == Act::Lead { &self.config.host } else { "-" }),
+                .with("leader", if act == RecoveryAction::Lead { &self.config.host } else { "-" }),
         ))
     }
 
@@ -331,7 +339,7 @@ impl Recovery {
         let (lease, is_unchanged) = (self.lease, self.published.as_ref() == Some(own));
         let client = self.client()?;
         let lease = match lease {
-            Some(lease) if client.keep(lease, deadline)? => lease,
+            Some(lease) if client.renew_lease(lease, deadline)? => lease,
             _ => client.grant(REPORT_TTL, deadline)?,
         };
         if !is_unchanged || self.lease != Some(lease) {
@@ -374,7 +382,7 @@ fn to_position(position: &GaleraPosition) -> Position {
         given_up: position.given_up,
         // A new member that fails during its first state transfer can break quorum, but has no data that recovery must
         // wait for.
-        known: position.formed || mariadb::has_come_up(),
+        known: position.formed || mariadb::was_ever_healthy(),
     }
 }
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 use axum::extract::{Path, State};
 use axum::response::{IntoResponse, Response};
 use hyper::ext::ReasonPhrase;
-use wire::service::{BESIDE, DRAINS, SLOW};
+use wire::service::{DRAINS, SLOW, SPARE_MARKER};
 use wire::{AWAITED, ProbeReport};
 
 use crate::board::Board;
@@ -39,7 +39,7 @@ pub async fn last_resort(State(board): State<Arc<Board>>, Path(name): Path<Strin
 
 /// The state of the new version on its spare port. With `maint`, a gateway does not even probe that port.
 pub async fn next_version(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
-    answer(&board, &name, |report| match report.readings.get(BESIDE).map(String::as_str) {
+    answer(&board, &name, |report| match report.readings.get(SPARE_MARKER).map(String::as_str) {
         Some("ready") => "ready",
         Some(_) => "drain",
         None => "maint",

@@ -4,7 +4,7 @@ use failover::galera::{Split, SplitDetector, SplitResponse, rival_size};
 use host_database::agent::galera_members;
 use host_database::galera::{self, Status, preserve, safeguards};
 use host_database::mariadb::Session;
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use host_system::{Error, pause};
 use wire::Note;
 
@@ -28,7 +28,7 @@ pub fn check(detector: &mut SplitDetector, session: &mut Session) -> Result<(), 
         preserve::mark_forked()?;
     }
     if response == SplitResponse::Resync {
-        notice_repair(Some("galera"), Note::new("history-galera-split"));
+        record_repair(Some("galera"), Note::new("history-galera-split"));
         galera::rejoin()?;
     }
     Ok(())

@@ -25,7 +25,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const RESTART_WAIT_LIMIT: Duration = Duration::from_millis(600);
 
 /// Prints the verdict as JSON, and exits with success if it passes.
-pub fn ask(verdict: &str) -> ExitCode {
+pub fn query_verdict(verdict: &str) -> ExitCode {
     let agent = SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT));
     let (passes, body) = decide(agent, &Path::new(CONFIG_DIR).join(crate::CONFIG), verdict);
     // keepalived closes the other end of the pipe; that is no reason to fail.

@@ -2,14 +2,14 @@
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
-use components::At;
+use components::HostFacts;
 use model::{Cluster, Host, Preset};
 use wire::{Facts, Interface, Resource};
 
 fn written(cluster: &Cluster, host: &Host) -> String {
     let interfaces = vec![Interface { name: "ens3".to_owned(), addresses: vec![(host.address, 24)] }];
     let facts = Facts { interfaces, ..Facts::default() };
-    let desired = components::by_id("agent").unwrap().desired(At { cluster, host, facts: &facts });
+    let desired = components::by_id("agent").unwrap().desired(HostFacts { cluster, host, facts: &facts });
     let file = |resource: Resource| match resource {
         Resource::File { path, content, .. } if path.ends_with(agent::CONFIG) => Some(content),
         _ => None,

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeSet;
 
-use wire::backup::Keep;
+use wire::backup::Retention;
 
 use crate::names::parse_timestamp;
 use crate::snapshot::{self, Snapshot};
@@ -25,7 +25,7 @@ pub fn object(backup: &Snapshot, kind: &str) -> String {
 }
 
 /// Parses an object name into its backup and its kind.
-pub fn of_object(object: &str) -> Option<(Snapshot, &str)> {
+pub fn parse_object_name(object: &str) -> Option<(Snapshot, &str)> {
     let (stem, kind) = object.strip_prefix(PREFIX)?.rsplit_once('.')?;
     let (name, cluster) = stem.rsplit_once('-')?;
     let (time, host) = name.split_once('-')?;
@@ -34,19 +34,24 @@ pub fn of_object(object: &str) -> Option<(Snapshot, &str)> {
 
 /// The backups at the target, oldest first.
 #[derive(Debug, Default)]
-pub struct Present {
+pub struct FileBackups {
     pub begun: BTreeSet<Snapshot>,
-    pub whole: BTreeSet<Snapshot>,
+    pub complete: BTreeSet<Snapshot>,
     pub verified: BTreeSet<Snapshot>,
 }
 
-impl Present {
-    pub fn of(objects: &[String]) -> Self {
+impl FileBackups {
+    pub fn from_objects(objects: &[String]) -> Self {
         let of_kind = |wanted: &str| -> BTreeSet<_> {
-            objects.iter().filter_map(|o| of_object(o)).filter(|(_, kind)| *kind == wanted).map(|(it, _)| it).collect()
+            objects
+                .iter()
+                .filter_map(|o| parse_object_name(o))
+                .filter(|(_, kind)| *kind == wanted)
+                .map(|(it, _)| it)
+                .collect()
         };
         let whole = of_kind(ARCHIVE);
-        Self { begun: of_kind(BEGUN), verified: &of_kind(VERIFIED) & &whole, whole }
+        Self { begun: of_kind(BEGUN), verified: &of_kind(VERIFIED) & &whole, complete: whole }
     }
 
     pub fn latest_verified(&self, cluster: &str) -> Option<&Snapshot> {
@@ -55,22 +60,22 @@ impl Present {
 
     /// `interval_s` is the interval of the database backups.
     pub fn is_due(&self, cluster: &str, interval_s: u64, now_s: i64) -> bool {
-        let own = self.whole.iter().chain(&self.begun).filter(|backup| backup.cluster == cluster);
+        let own = self.complete.iter().chain(&self.begun).filter(|backup| backup.cluster == cluster);
         crate::is_due(now_s, interval_s.max(MIN_INTERVAL_S), own.map(|backup| backup.taken_s))
     }
 
     /// This cluster's backups to delete. An unverified backup never displaces a verified one.
-    pub fn outdated(&self, keep: Keep, cluster: &str, now_s: i64) -> Vec<Snapshot> {
+    pub fn outdated(&self, keep: Retention, cluster: &str, now_s: i64) -> Vec<Snapshot> {
         let of = |backups: &BTreeSet<Snapshot>| -> BTreeSet<Snapshot> {
             let backups: Vec<_> = backups.iter().cloned().collect();
             snapshot::outdated(keep, &backups, cluster, now_s).into_iter().cloned().collect()
         };
-        of(&self.verified).into_iter().chain(&of(&self.whole) - &self.verified).collect()
+        of(&self.verified).into_iter().chain(&of(&self.complete) - &self.verified).collect()
     }
 }
 
 /// Whether the next backup is overdue.
-pub fn late(last_s: i64, interval_s: u64, now_s: i64) -> bool {
+pub fn is_overdue(last_s: i64, interval_s: u64, now_s: i64) -> bool {
     u64::try_from(now_s - last_s).is_ok_and(|age_s| age_s > 2 * interval_s.max(MIN_INTERVAL_S))
 }
 
@@ -81,12 +86,12 @@ mod tests {
     const DAY: i64 = 86_400;
 
     /// Each backup is given as its day, its cluster and its object kinds.
-    fn present(backups: &[(i64, &str, &[&str])]) -> Present {
+    fn present(backups: &[(i64, &str, &[&str])]) -> FileBackups {
         let objects = |(day, cluster, kinds): &(i64, &str, &[&str])| {
             let backup = Snapshot { taken_s: day * DAY, host: "db-1.a".to_owned(), cluster: (*cluster).to_owned() };
             kinds.iter().map(|kind| object(&backup, kind)).collect::<Vec<_>>()
         };
-        Present::of(&backups.iter().flat_map(objects).collect::<Vec<_>>())
+        FileBackups::from_objects(&backups.iter().flat_map(objects).collect::<Vec<_>>())
     }
 
     #[test]
@@ -94,7 +99,7 @@ mod tests {
         let (good, unread) = (&[ARCHIVE, VERIFIED][..], &[ARCHIVE][..]);
         let all =
             present(&[(1, "other", good), (2, "own", good), (3, "own", good), (4, "own", unread), (5, "own", unread)]);
-        let gone = all.outdated(Keep { daily: 1, weekly: 0 }, "own", 9 * DAY);
+        let gone = all.outdated(Retention { daily: 1, weekly: 0 }, "own", 9 * DAY);
         assert_eq!(gone.iter().map(|backup| backup.taken_s / DAY).collect::<Vec<_>>(), [2, 4]);
         assert_eq!(all.latest_verified("own").unwrap().taken_s, 3 * DAY);
         assert_eq!(present(&[(1, "own", &[VERIFIED])]).latest_verified("own"), None, "its archive is gone");
@@ -105,6 +110,8 @@ mod tests {
         let begun = present(&[(1, "own", &[BEGUN])]);
         assert!(!begun.is_due("own", 3600, DAY + 7200) && begun.is_due("own", 3600, 2 * DAY));
         assert!(begun.is_due("other", 3600, DAY + 7200));
-        assert!(!late(0, 3600, 2 * DAY) && late(0, 3600, 2 * DAY + 1) && !late(0, 7 * 86_400, 13 * DAY));
+        assert!(
+            !is_overdue(0, 3600, 2 * DAY) && is_overdue(0, 3600, 2 * DAY + 1) && !is_overdue(0, 7 * 86_400, 13 * DAY)
+        );
     }
 }

@@ -16,10 +16,10 @@ pub mod snapshot;
 mod window;
 
 pub use freshness::{Freshness, binlogs_late, freshness};
-pub use names::{BackupName, Binlog, parse_timestamp, stamp};
-pub use ownership::{Own, identity, latest};
-pub use recovery_target::{parse_until, written};
-pub use replay::{Gap, gap_after, holes, reach, replay};
-pub use retention::{Kept, retention};
-pub use schedule::{Maker, choose, is_due, patience};
+pub use names::{BackupName, Binlog, format_timestamp, parse_timestamp};
+pub use ownership::{Ownership, identity, latest};
+pub use recovery_target::{format_time, parse_until};
+pub use replay::{Gap, gap_after, latest_recoverable_time, replay, unrecoverable_periods};
+pub use retention::{Expired, retention};
+pub use schedule::{BackupCandidate, is_due, select_host, start_delay};
 pub use window::{BinlogFilter, Position, Window};

@@ -13,12 +13,12 @@ use time::macros::format_description;
 use time::{OffsetDateTime, PrimitiveDateTime};
 
 /// Formats a Unix time for an object name.
-pub fn stamp(at_s: i64) -> String {
+pub fn format_timestamp(at_s: i64) -> String {
     let format = format_description!("[year][month][day]T[hour][minute][second]Z");
     OffsetDateTime::from_unix_timestamp(at_s).ok().and_then(|t| t.format(format).ok()).unwrap_or_default()
 }
 
-/// The inverse of [`stamp`].
+/// The inverse of [`format_timestamp`].
 pub fn parse_timestamp(text: &str) -> Option<i64> {
     let format = format_description!("[year][month][day]T[hour][minute][second]Z");
     PrimitiveDateTime::parse(text, format).ok().map(|t| t.assume_utc().unix_timestamp())
@@ -44,7 +44,7 @@ impl BackupName {
     }
 
     /// Parses an object name into its backup and its kind.
-    pub fn of_object(object: &str) -> Option<(Self, &str)> {
+    pub fn from_object_name(object: &str) -> Option<(Self, &str)> {
         let (name, kind) = object.strip_prefix("base/")?.rsplit_once('.')?;
         Some((Self::parse(name)?, kind))
     }
@@ -52,7 +52,7 @@ impl BackupName {
 
 impl std::fmt::Display for BackupName {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}-{}", stamp(self.begun_s), self.host)
+        write!(f, "{}-{}", format_timestamp(self.begun_s), self.host)
     }
 }
 
@@ -73,10 +73,16 @@ pub struct Binlog {
 impl Binlog {
     pub fn object(&self) -> String {
         let cluster = self.cluster.as_ref().map(|c| format!("-{c}")).unwrap_or_default();
-        format!("binlog/{}/{}-{}-{:06}{cluster}.age", self.host, stamp(self.from_s), stamp(self.to_s), self.sequence)
+        format!(
+            "binlog/{}/{}-{}-{:06}{cluster}.age",
+            self.host,
+            format_timestamp(self.from_s),
+            format_timestamp(self.to_s),
+            self.sequence
+        )
     }
 
-    pub fn of_object(object: &str) -> Option<Self> {
+    pub fn from_object_name(object: &str) -> Option<Self> {
         let (host, file) = object.strip_prefix("binlog/")?.split_once('/')?;
         let mut parts = file.strip_suffix(".age")?.splitn(3, '-');
         let (from, to, sequence) = (parts.next()?, parts.next()?, parts.next()?);
@@ -107,14 +113,14 @@ mod tests {
         let name = BackupName { begun_s: 1_795_141_800, host: "db-2".into() };
         assert_eq!(name.to_string(), "20261120T023000Z-db-2");
         assert_eq!(BackupName::parse("20261120T023000Z-db-2"), Some(name.clone()));
-        assert_eq!(BackupName::of_object(&name.object("verified")), Some((name, "verified")));
+        assert_eq!(BackupName::from_object_name(&name.object("verified")), Some((name, "verified")));
         let old =
             Binlog { host: "db-2".into(), from_s: 1_795_141_800, to_s: 1_795_142_100, sequence: 17, cluster: None };
         assert_eq!(old.object(), "binlog/db-2/20261120T023000Z-20261120T023500Z-000017.age");
-        assert_eq!(Binlog::of_object(&old.object()), Some(old.clone()));
+        assert_eq!(Binlog::from_object_name(&old.object()), Some(old.clone()));
         let new = Binlog { cluster: Some("5f0c".into()), ..old };
         assert_eq!(new.object(), "binlog/db-2/20261120T023000Z-20261120T023500Z-000017-5f0c.age");
-        assert_eq!(Binlog::of_object(&new.object()), Some(new));
+        assert_eq!(Binlog::from_object_name(&new.object()), Some(new));
     }
 
     #[test]
@@ -123,7 +129,7 @@ mod tests {
             assert_eq!(BackupName::parse(text), None, "{text}");
         }
         for object in ["binlog/a/b.age", "binlog/a/20261120T023000Z-20261120T023500Z-x.age", "base/a.age", ".age"] {
-            assert_eq!(Binlog::of_object(object), None, "{object}");
+            assert_eq!(Binlog::from_object_name(object), None, "{object}");
         }
     }
 }

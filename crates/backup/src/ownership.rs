@@ -15,21 +15,21 @@ pub fn identity(certificate: &str) -> String {
 
 /// Decides which objects at a target belong to this cluster.
 #[derive(Clone, Copy, Debug)]
-pub struct Own<'a> {
+pub struct Ownership<'a> {
     /// `None` if this host has not received the identity yet.
     pub cluster: Option<&'a str>,
     /// Backups without an identity may be this cluster's, because no key has proven their owner yet.
     pub unproven: bool,
 }
 
-impl Own<'_> {
+impl Ownership<'_> {
     /// Whether this cluster certainly took the backup.
-    pub fn made(&self, record: &BackupRecord) -> bool {
+    pub fn owns(&self, record: &BackupRecord) -> bool {
         self.cluster.is_some() && record.cluster.as_deref() == self.cluster
     }
 
     /// Whether the backup counts as this cluster's, so that its logs may continue it.
-    pub fn may_have_made(&self, record: &BackupRecord) -> bool {
+    pub fn may_own(&self, record: &BackupRecord) -> bool {
         record.cluster.as_deref() == self.cluster || record.cluster.is_none() && self.unproven
     }
 
@@ -119,7 +119,7 @@ mod tests {
 
     #[test]
     fn logs_of_clusters_with_one_name_are_not_mixed() {
-        let own = Own { cluster: Some("new"), unproven: false };
+        let own = Ownership { cluster: Some("new"), unproven: false };
         // This cluster with logs from before an upgrade, and then a lost cluster whose host had the same name.
         let taken_over = [log(None, 0, 100, 1), log(None, 100, 200, 2), log(Some("new"), 200, 300, 3)];
         let reported = |logs: &[Binlog]| -> Vec<_> {

@@ -28,7 +28,7 @@ pub fn parse_until(text: &str) -> Option<Until> {
 }
 
 /// Formats a Unix time in a form that [`parse_until`] accepts.
-pub fn written(at_s: i64) -> String {
+pub fn format_time(at_s: i64) -> String {
     let format = format_description!("[year]-[month]-[day] [hour]:[minute]:[second]");
     OffsetDateTime::from_unix_timestamp(at_s).ok().and_then(|t| t.format(format).ok()).unwrap_or_default()
 }
@@ -45,7 +45,7 @@ mod tests {
         {
             assert_eq!(parse_until(text), noon, "{text}");
         }
-        assert_eq!(parse_until(&written(1_795_176_300)), noon, "a formatted time is a valid target");
+        assert_eq!(parse_until(&format_time(1_795_176_300)), noon, "a formatted time is a valid target");
         assert_eq!(parse_until("latest"), Some(Until::Latest));
         assert_eq!(parse_until("0-1-7,1-2-9"), Some(Until::Gtid("0-1-7,1-2-9".into())));
         for text in ["", "yesterday", "0-1", "0-1-x", "2026-13-20 12:05:00", "12:05"] {

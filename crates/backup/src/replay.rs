@@ -53,7 +53,7 @@ pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Ve
 }
 
 /// The latest time that any host's logs can recover from this backup. `None` if only the backup can be restored.
-pub fn reach(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
+pub fn latest_recoverable_time(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
     let ends = by_host(all).into_values().filter_map(|logs| unbroken_chain(record, logs)).map(|chain| end(&chain));
     ends.max().filter(|at_s| *at_s > record.ended_s)
 }
@@ -65,13 +65,13 @@ pub fn gap_after(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
         let last = logs.last().cloned();
         unbroken_chain(record, logs).is_some_and(|mut chain| chain.pop() == last)
     };
-    let end_s = reach(record, all).unwrap_or(record.ended_s);
+    let end_s = latest_recoverable_time(record, all).unwrap_or(record.ended_s);
     (all.iter().any(|log| log.to_s > end_s) && !by_host(all).into_values().any(is_unbroken)).then_some(end_s)
 }
 
 /// The unrecoverable periods between this cluster's backups, oldest first. The time after the last archived log does
 /// not count, because the next log may still arrive.
-pub fn holes(backups: &[ListedBackup]) -> Vec<(i64, i64)> {
+pub fn unrecoverable_periods(backups: &[ListedBackup]) -> Vec<(i64, i64)> {
     let own: Vec<_> = backups.iter().filter(|b| !b.of_another && b.failed.is_none()).collect();
     let mut holes = Vec::new();
     let mut reached: Option<i64> = None;
@@ -217,7 +217,10 @@ mod tests {
     #[test]
     fn a_backup_reaches_the_end_of_the_longest_chain_of_any_host() {
         let all = [log("a", 0, 100, 1), log("a", 300, 400, 4), log("b", 0, 100, 7), log("b", 100, 200, 8)];
-        assert_eq!([50, 120, 350, 500].map(|at_s| reach(&record(at_s), &all)), [Some(200), Some(200), Some(400), None]);
+        assert_eq!(
+            [50, 120, 350, 500].map(|at_s| latest_recoverable_time(&record(at_s), &all)),
+            [Some(200), Some(200), Some(400), None]
+        );
     }
 
     #[test]
@@ -225,11 +228,11 @@ mod tests {
         let backup = |at_s, reaches_s| ListedBackup { reaches_s, ..crate::retention::tests::backup(at_s, true) };
         let ended = |at_s: i64| backup(at_s, None).record.ended_s;
         let broken = [backup(50, Some(200)), backup(350, Some(600)), backup(380, Some(600))];
-        assert_eq!(holes(&broken), [(200, ended(350))]);
+        assert_eq!(unrecoverable_periods(&broken), [(200, ended(350))]);
         // The current log is not archived yet.
-        assert_eq!(holes(&[backup(50, Some(200)), backup(350, None)]), []);
-        assert_eq!(holes(&[backup(50, Some(600)), backup(350, Some(600))]), []);
+        assert_eq!(unrecoverable_periods(&[backup(50, Some(200)), backup(350, None)]), []);
+        assert_eq!(unrecoverable_periods(&[backup(50, Some(600)), backup(350, Some(600))]), []);
         // No log continues from the first backup.
-        assert_eq!(holes(&[backup(50, None), backup(350, Some(600))]), [(ended(50), ended(350))]);
+        assert_eq!(unrecoverable_periods(&[backup(50, None), backup(350, Some(600))]), [(ended(50), ended(350))]);
     }
 }

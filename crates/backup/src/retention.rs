@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use time::OffsetDateTime;
-use wire::backup::{BackupRecord, Keep, ListedBackup};
+use wire::backup::{BackupRecord, ListedBackup, Retention};
 
 use crate::names::Binlog;
-use crate::ownership::Own;
+use crate::ownership::Ownership;
 
 /// The backups and logs that retention deletes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Kept {
+pub struct Expired {
     /// Names of the backups to delete.
     pub backups: Vec<String>,
     /// Binary logs that no remaining backup can use.
@@ -26,8 +26,14 @@ const RECOVERY_WINDOW_S: i64 = 24 * 3600;
 /// that have any: the last verified one, or else the last. Regardless of `keep`, these are kept too: recent backups,
 /// the last one that is a day old, the latest, the latest verified, and held backups. Nothing is deleted that belongs,
 /// or may belong, to another cluster.
-pub fn retention(keep: Keep, backups: &[ListedBackup], binlogs: &[Binlog], own: Own<'_>, now_s: i64) -> Kept {
-    let mut newest_first: Vec<&ListedBackup> = backups.iter().filter(|b| own.made(&b.record)).collect();
+pub fn retention(
+    keep: Retention,
+    backups: &[ListedBackup],
+    binlogs: &[Binlog],
+    own: Ownership<'_>,
+    now_s: i64,
+) -> Expired {
+    let mut newest_first: Vec<&ListedBackup> = backups.iter().filter(|b| own.owns(&b.record)).collect();
     newest_first.sort_by_key(|b| (-b.record.begun_s, b.record.name.clone()));
     let mut retained: BTreeSet<&str> = BTreeSet::new();
     retained.extend(name(newest_first.first()));
@@ -43,18 +49,18 @@ pub fn retention(keep: Keep, backups: &[ListedBackup], binlogs: &[Binlog], own: 
     retained.extend(representatives(keep, &newest_first, now_s));
     let expired: BTreeSet<&str> = backups
         .iter()
-        .filter(|b| own.made(&b.record))
+        .filter(|b| own.owns(&b.record))
         .map(|b| b.record.name.as_str())
         .filter(|n| !retained.contains(n))
         .collect();
-    Kept {
+    Expired {
         binlogs: obsolete_binlogs(backups, &expired, binlogs, own),
         backups: expired.into_iter().map(str::to_owned).collect(),
     }
 }
 
 /// The backups that represent the latest state, a day or a week.
-fn representatives<'b>(keep: Keep, newest_first: &[&'b ListedBackup], now_s: i64) -> Vec<&'b str> {
+fn representatives<'b>(keep: Retention, newest_first: &[&'b ListedBackup], now_s: i64) -> Vec<&'b str> {
     let mut retained = Vec::from_iter(name(newest_first.first()));
     retained.extend(name(newest_first.iter().find(|b| b.verified.is_some())));
     let of = |wanted: &dyn Fn(&BackupRecord) -> bool| -> Vec<&'b ListedBackup> {
@@ -86,15 +92,15 @@ fn obsolete_binlogs(
     backups: &[ListedBackup],
     expired: &BTreeSet<&str>,
     binlogs: &[Binlog],
-    own: Own<'_>,
+    own: Ownership<'_>,
 ) -> Vec<Binlog> {
     let oldest = |counts: &dyn Fn(&BackupRecord) -> bool| {
         let stays = backups.iter().map(|b| &b.record).filter(|r| !expired.contains(r.name.as_str()) && counts(r));
         stays.map(|r| r.begun_s).min()
     };
-    let (of_own, of_all) = (oldest(&|r| own.may_have_made(r)), oldest(&|_| true));
+    let (of_own, of_all) = (oldest(&|r| own.may_own(r)), oldest(&|_| true));
     // A log without a cluster identity may belong to another cluster, if the target has another cluster's backups.
-    let alone = backups.iter().all(|b| own.made(&b.record));
+    let alone = backups.iter().all(|b| own.owns(&b.record));
     let is_obsolete = |b: &&Binlog| {
         // Without any backup, the logs may belong to one that is in progress.
         let oldest = match &b.cluster {
@@ -125,7 +131,7 @@ pub(crate) mod tests {
     /// A Monday's midnight.
     const MONDAY: i64 = 1_794_787_200;
     const HOUR: i64 = 3600;
-    const OWN: Own<'_> = Own { cluster: Some("this"), unproven: false };
+    const OWN: Ownership<'_> = Ownership { cluster: Some("this"), unproven: false };
 
     pub(crate) fn backup(at_s: i64, verified: bool) -> ListedBackup {
         let verification = Verification { host: "a".into(), at_s, took_ms: 1, tables: 1, rows: 1 };
@@ -154,7 +160,7 @@ pub(crate) mod tests {
     }
 
     /// The kept backups, in hours since `MONDAY`.
-    fn kept_at(keep: Keep, backups: &[ListedBackup], now_s: i64) -> Vec<i64> {
+    fn kept_at(keep: Retention, backups: &[ListedBackup], now_s: i64) -> Vec<i64> {
         let expired = retention(keep, backups, &[], OWN, now_s).backups;
         let mut hours: Vec<i64> = backups
             .iter()
@@ -165,7 +171,7 @@ pub(crate) mod tests {
         hours
     }
 
-    fn kept(keep: Keep, backups: &[ListedBackup]) -> Vec<i64> {
+    fn kept(keep: Retention, backups: &[ListedBackup]) -> Vec<i64> {
         let last = backups.iter().map(|b| b.record.begun_s).max().unwrap_or(0);
         kept_at(keep, backups, last + 14 * 24 * HOUR)
     }
@@ -174,7 +180,7 @@ pub(crate) mod tests {
     fn the_last_backup_of_each_day_and_week_is_kept() {
         // Four weeks, twice a day; hours since the first Monday.
         let all: Vec<_> = (0..56).map(|n| backup(MONDAY + n * 12 * HOUR, true)).collect();
-        let keep = |daily, weekly| kept(Keep { daily, weekly }, &all);
+        let keep = |daily, weekly| kept(Retention { daily, weekly }, &all);
         assert_eq!(keep(3, 0), [612, 636, 660]);
         assert_eq!(keep(1, 3), [324, 492, 660]);
         assert_eq!(keep(2, 9), [156, 324, 492, 636, 660]);
@@ -185,12 +191,12 @@ pub(crate) mod tests {
     fn backups_that_may_lack_writes_displace_no_others() {
         let mut all: Vec<_> = (0..6).map(|n| backup(MONDAY + n * 24 * HOUR, true)).collect();
         all[3..].iter_mut().for_each(|b| b.record.without_primary = true);
-        assert_eq!(kept(Keep { daily: 2, weekly: 0 }, &all), [24, 48, 96, 120]);
+        assert_eq!(kept(Retention { daily: 2, weekly: 0 }, &all), [24, 48, 96, 120]);
     }
 
     #[test]
     fn a_backup_after_a_mistake_does_not_displace_the_previous_one() {
-        let keep = Keep { daily: 1, weekly: 0 };
+        let keep = Retention { daily: 1, weekly: 0 };
         let all = [backup(MONDAY + 2 * HOUR, true), backup(MONDAY + 7 * HOUR, true)];
         assert_eq!(kept_at(keep, &all, MONDAY + 7 * HOUR), [2, 7]);
         // The last 24 hours stay recoverable, from the last backup before them.
@@ -205,7 +211,7 @@ pub(crate) mod tests {
         let mut all: Vec<_> = (0..4).map(|n| backup(MONDAY + n * HOUR, true)).collect();
         all[0].record.cluster = Some("lost".into());
         all[1].record.cluster = None;
-        let keep = Keep { daily: 1, weekly: 0 };
+        let keep = Retention { daily: 1, weekly: 0 };
         assert_eq!(kept(keep, &all), [0, 1, 3]);
         let log = |cluster: Option<&str>, from_h: i64| Binlog {
             host: "a".into(),
@@ -218,18 +224,18 @@ pub(crate) mod tests {
             [log(None, -1), log(Some("lost"), -1), log(Some("this"), 0), log(Some("this"), 2), log(Some("this"), 3)];
         let expired = |own| retention(keep, &all, &logs, own, MONDAY + 999 * HOUR).binlogs;
         assert_eq!(expired(OWN), logs[2..4]);
-        assert_eq!(expired(Own { unproven: true, ..OWN }), logs[2..3], "the one without a name may need them");
+        assert_eq!(expired(Ownership { unproven: true, ..OWN }), logs[2..3], "the one without a name may need them");
         // A host that does not know its cluster identity yet deletes nothing.
-        let untold = retention(keep, &all, &logs, Own { cluster: None, unproven: true }, MONDAY + 999 * HOUR);
-        assert_eq!(untold, Kept::default());
+        let untold = retention(keep, &all, &logs, Ownership { cluster: None, unproven: true }, MONDAY + 999 * HOUR);
+        assert_eq!(untold, Expired::default());
     }
 
     #[test]
     fn a_verified_backup_is_preferred_to_a_later_unverified_one() {
         let all = [backup(MONDAY, true), backup(MONDAY + HOUR, false), backup(MONDAY + 30 * HOUR, false)];
-        assert_eq!(kept(Keep { daily: 1, weekly: 0 }, &all), [0, 30]);
+        assert_eq!(kept(Retention { daily: 1, weekly: 0 }, &all), [0, 30]);
         let all = [backup(MONDAY, true), backup(MONDAY + HOUR, true), backup(MONDAY + 2 * HOUR, false)];
-        assert_eq!(kept(Keep { daily: 1, weekly: 0 }, &all), [1, 2]);
+        assert_eq!(kept(Retention { daily: 1, weekly: 0 }, &all), [1, 2]);
     }
 
     #[test]
@@ -237,17 +243,17 @@ pub(crate) mod tests {
         let mut all = [backup(MONDAY, false), backup(MONDAY + HOUR, true), backup(MONDAY + 2 * HOUR, true)];
         let until = MONDAY + 900 * HOUR;
         all[1].record.held_until_s = Some(until);
-        let kept = |now_s| kept_at(Keep { daily: 1, weekly: 0 }, &all, now_s);
+        let kept = |now_s| kept_at(Retention { daily: 1, weekly: 0 }, &all, now_s);
         assert_eq!((kept(until - 1), kept(until)), (vec![1, 2], vec![2]));
         all[2].record.held_until_s = Some(until);
-        assert_eq!(kept_at(Keep { daily: 1, weekly: 0 }, &all, until), [0, 2]);
+        assert_eq!(kept_at(Retention { daily: 1, weekly: 0 }, &all, until), [0, 2]);
     }
 
     #[test]
     fn binary_logs_stay_as_long_as_a_backup_can_use_them() {
         let log = |from_s, to_s| Binlog { host: "b".into(), from_s, to_s, sequence: 1, cluster: Some("this".into()) };
         let logs = [log(MONDAY - 900, MONDAY - 300), log(MONDAY - 300, MONDAY + 300), log(MONDAY + 300, MONDAY + 900)];
-        let keep = Keep { daily: 1, weekly: 0 };
+        let keep = Retention { daily: 1, weekly: 0 };
         assert_eq!(retention(keep, &[backup(MONDAY, true)], &logs, OWN, 0).binlogs, logs[..1]);
         assert_eq!(retention(keep, &[], &logs, OWN, 0).binlogs, []);
         let nameless = logs.clone().map(|l| Binlog { cluster: None, ..l });
@@ -260,7 +266,7 @@ pub(crate) mod tests {
             times in prop::collection::btree_map(0i64..40_000_000, any::<bool>(), 1..40), daily in 0u32..9, weekly in 0u32..5,
         ) {
             let all: Vec<_> = times.iter().map(|(t, v)| backup(MONDAY + t, *v)).collect();
-            let expired = retention(Keep { daily, weekly }, &all, &[], OWN, MONDAY + 50_000_000).backups;
+            let expired = retention(Retention { daily, weekly }, &all, &[], OWN, MONDAY + 50_000_000).backups;
             let stays = |b: &ListedBackup| !expired.contains(&b.record.name);
             prop_assert!(all.last().is_some_and(stays));
             prop_assert!(all.iter().rev().find(|b| b.verified.is_some()).is_none_or(stays));

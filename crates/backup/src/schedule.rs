@@ -5,7 +5,7 @@ use std::time::Duration;
 
 /// The state that a backup host reports about itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Maker {
+pub struct BackupCandidate {
     /// Its server works and has the data.
     pub serves: bool,
     /// Clients write here.
@@ -18,19 +18,19 @@ pub struct Maker {
 const STAGGER: Duration = Duration::from_secs(60);
 
 /// Selects one of the reachable hosts to take a backup now. `None` if none of them is serving.
-pub fn choose(hosts: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
-    let waits = hosts.iter().filter_map(|host| Some((patience(hosts, host, *seen.get(host)?)?, host)));
+pub fn select_host(hosts: &[String], seen: &BTreeMap<String, BackupCandidate>) -> Option<String> {
+    let waits = hosts.iter().filter_map(|host| Some((start_delay(hosts, host, *seen.get(host)?)?, host)));
     waits.min_by_key(|(wait, _)| *wait).map(|(_, host)| host.clone())
 }
 
 /// How long a host waits after the scheduled time. Hosts go in the order of `hosts`, except that the writer follows
 /// the others, and hosts that are behind come last. `None` if the host is not serving.
-pub fn patience(hosts: &[String], host: &str, state: Maker) -> Option<Duration> {
+pub fn start_delay(hosts: &[String], host: &str, state: BackupCandidate) -> Option<Duration> {
     let rank = hosts.iter().position(|m| m == host)?;
     let rank = match state {
         _ if hosts.len() == 1 => 0,
-        Maker { writes: true, .. } => hosts.len(),
-        Maker { behind: true, .. } => hosts.len() + 1 + rank,
+        BackupCandidate { writes: true, .. } => hosts.len(),
+        BackupCandidate { behind: true, .. } => hosts.len() + 1 + rank,
         _ => rank,
     };
     state.serves.then(|| STAGGER.saturating_mul(rank.try_into().unwrap_or(u32::MAX)))
@@ -50,15 +50,15 @@ mod tests {
         ["a", "b", "c"].map(str::to_owned).into()
     }
 
-    fn state(serves: bool, writes: bool) -> Maker {
-        Maker { serves, writes, behind: false }
+    fn state(serves: bool, writes: bool) -> BackupCandidate {
+        BackupCandidate { serves, writes, behind: false }
     }
 
     #[test]
     fn the_writer_is_chosen_only_if_no_other_member_serves() {
         let choose = |all: [(bool, bool); 3]| {
             let of = |(m, (s, w)): (String, (bool, bool))| (m, state(s, w));
-            choose(&hosts(), &hosts().into_iter().zip(all).map(of).collect())
+            select_host(&hosts(), &hosts().into_iter().zip(all).map(of).collect())
         };
         assert_eq!(choose([(true, true), (true, false), (true, false)]).as_deref(), Some("b"));
         assert_eq!(choose([(true, true), (false, false), (true, false)]).as_deref(), Some("c"));
@@ -68,20 +68,25 @@ mod tests {
 
     #[test]
     fn a_replica_that_is_behind_comes_after_the_writer() {
-        let behind = Maker { behind: true, ..state(true, false) };
-        let choose = |all: [Maker; 3]| choose(&hosts(), &hosts().into_iter().zip(all).collect()).unwrap();
+        let behind = BackupCandidate { behind: true, ..state(true, false) };
+        let choose =
+            |all: [BackupCandidate; 3]| select_host(&hosts(), &hosts().into_iter().zip(all).collect()).unwrap();
         assert_eq!(choose([behind, state(true, true), state(true, false)]), "c");
         assert_eq!(choose([behind, state(true, true), behind]), "b");
-        assert_eq!(choose([behind, Maker { writes: true, ..behind }, behind]), "b", "every Galera member is outvoted");
+        assert_eq!(
+            choose([behind, BackupCandidate { writes: true, ..behind }, behind]),
+            "b",
+            "every Galera member is outvoted"
+        );
         assert_eq!(choose([state(false, false), behind, behind]), "b");
     }
 
     #[test]
     fn hosts_wait_in_order_and_the_writer_waits_longest() {
-        let wait = |host, serves, writes| patience(&hosts(), host, state(serves, writes)).map(|d| d.as_secs());
+        let wait = |host, serves, writes| start_delay(&hosts(), host, state(serves, writes)).map(|d| d.as_secs());
         assert_eq!((wait("a", true, false), wait("b", true, false)), (Some(0), Some(60)));
         assert_eq!((wait("a", true, true), wait("c", false, false)), (Some(180), None));
-        assert_eq!(patience(&hosts()[..1], "a", state(true, true)), Some(Duration::ZERO));
+        assert_eq!(start_delay(&hosts()[..1], "a", state(true, true)), Some(Duration::ZERO));
     }
 
     #[test]

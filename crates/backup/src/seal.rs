@@ -16,7 +16,7 @@ use secret::Secret;
 use sha2::Sha256;
 
 /// The length of the MAC at the end of an object.
-pub const MARK: usize = 32;
+pub const MAC_BYTES: usize = 32;
 /// zstd's own default: a third of the size at several hundred MB/s.
 const ZSTD_LEVEL: i32 = 3;
 /// The context string for deriving the MAC key.
@@ -26,7 +26,7 @@ type HmacSha256 = Hmac<Sha256>;
 
 /// Why an object cannot be encrypted or decrypted.
 #[derive(Debug, thiserror::Error)]
-pub enum Broken {
+pub enum SealError {
     #[error("not a valid backup private key (age, X25519)")]
     Identity,
     #[error("not a valid backup public key (age, X25519)")]
@@ -44,17 +44,17 @@ pub fn new_identity() -> Secret {
     Secret::new(age::x25519::Identity::generate().to_string().expose_secret().to_owned())
 }
 
-fn parse(identity: &Secret) -> Result<age::x25519::Identity, Broken> {
+fn parse(identity: &Secret) -> Result<age::x25519::Identity, SealError> {
     // A key file may contain comments.
     let line = identity.expose().lines().map(str::trim).find(|l| l.starts_with("AGE-SECRET-KEY-"));
-    line.and_then(|l| l.parse().ok()).ok_or(Broken::Identity)
+    line.and_then(|l| l.parse().ok()).ok_or(SealError::Identity)
 }
 
 /// This many leading bytes of an object identify the key that decrypts it, whatever else its header holds.
-pub const HEAD: u64 = 8 << 10;
+pub const HEADER_BYTES: u64 = 8 << 10;
 
 /// Finds the key in `keys` (one per line) that decrypts the object that starts with `head`.
-pub fn opener(head: &[u8], keys: &Secret) -> Option<Secret> {
+pub fn find_decryption_key(head: &[u8], keys: &Secret) -> Option<Secret> {
     let lines = keys.expose().lines().map(str::trim).filter(|l| l.starts_with("AGE-SECRET-KEY-"));
     lines.map(|l| Secret::new(l.to_owned())).find(|key| {
         let Ok(identity) = parse(key) else { return false };
@@ -64,17 +64,17 @@ pub fn opener(head: &[u8], keys: &Secret) -> Option<Secret> {
 }
 
 /// The first private key in a text, without comments or other lines.
-pub fn only(identity: &Secret) -> Result<Secret, Broken> {
+pub fn first_identity(identity: &Secret) -> Result<Secret, SealError> {
     Ok(Secret::new(parse(identity)?.to_string().expose_secret().to_owned()))
 }
 
 /// The public key that goes with a private one.
-pub fn recipient(identity: &Secret) -> Result<String, Broken> {
+pub fn recipient(identity: &Secret) -> Result<String, SealError> {
     Ok(parse(identity)?.to_public().to_string())
 }
 
 /// Derives the MAC key with which hosts authenticate their objects. It reveals nothing about the private key.
-pub fn seal(identity: &Secret) -> Result<Secret, Broken> {
+pub fn derive_mac_key(identity: &Secret) -> Result<Secret, SealError> {
     let key = parse(identity)?.to_string();
     let mut hash = new_mac(key.expose_secret().as_bytes());
     hash.update(MAC_KEY_CONTEXT);
@@ -102,20 +102,20 @@ pub struct Sealer<W: Write> {
 impl<W: Write> Sealer<W> {
     /// Starts the object `name`.
     #[expect(deprecated, reason = "released versions and the age CLI in Debian read only X25519")]
-    pub fn new(target: W, name: &str, recipient: &str, seal: &Secret) -> Result<Self, Broken> {
-        let recipient: age::x25519::Recipient = recipient.parse().map_err(|_| Broken::Recipient)?;
+    pub fn new(target: W, name: &str, recipient: &str, seal: &Secret) -> Result<Self, SealError> {
+        let recipient: age::x25519::Recipient = recipient.parse().map_err(|_| SealError::Recipient)?;
         let encryptor = age::Encryptor::with_recipients(std::iter::once(&recipient as &dyn age::Recipient))
-            .map_err(|_| Broken::Recipient)?;
+            .map_err(|_| SealError::Recipient)?;
         let encrypted = encryptor.wrap_output(MacWriter { target, hash: start_mac(seal, name), written: 0 })?;
         Ok(Self { encoder: zstd::Encoder::new(encrypted, ZSTD_LEVEL)?, raw: 0 })
     }
 
     /// Appends the MAC. Returns the writer, the raw size and the stored size.
-    pub fn finish(self) -> Result<(W, u64, u64), Broken> {
+    pub fn finish(self) -> Result<(W, u64, u64), SealError> {
         let mut marked = self.encoder.finish()?.finish()?;
         let mark = marked.hash.clone().finalize().into_bytes();
         marked.target.write_all(&mark)?;
-        Ok((marked.target, self.raw, marked.written + MARK as u64))
+        Ok((marked.target, self.raw, marked.written + MAC_BYTES as u64))
     }
 }
 
@@ -156,10 +156,11 @@ impl<W: Write> Write for MacWriter<W> {
 struct TargetError(io::Error);
 
 /// Decrypts an object into `out`. The output may be used only after `Ok`, because the MAC is at the end.
-pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Write) -> Result<u64, Broken> {
+pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Write) -> Result<u64, SealError> {
     let key = parse(identity)?;
-    let mut reader = MacReader { target, hash: start_mac(&seal(identity)?, name), lookahead: Vec::new(), ended: false };
-    let copied = (|| -> Result<u64, Broken> {
+    let mut reader =
+        MacReader { target, hash: start_mac(&derive_mac_key(identity)?, name), lookahead: Vec::new(), ended: false };
+    let copied = (|| -> Result<u64, SealError> {
         let decryptor = age::Decryptor::new_buffered(io::BufReader::new(&mut reader)).map_err(classify_age_error)?;
         let decrypted = decryptor.decrypt(std::iter::once(&key as &dyn age::Identity)).map_err(classify_age_error)?;
         let mut decoder = zstd::Decoder::new(decrypted)?;
@@ -178,22 +179,22 @@ pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Wr
     Ok(copied)
 }
 
-fn classify_age_error(error: age::DecryptError) -> Broken {
+fn classify_age_error(error: age::DecryptError) -> SealError {
     match error {
         age::DecryptError::Io(error) => classify_io_error(error),
-        _ => Broken::Tampered,
+        _ => SealError::Tampered,
     }
 }
 
 /// Any error that does not come from the target means that the object is damaged.
-fn classify_io_error(error: io::Error) -> Broken {
+fn classify_io_error(error: io::Error) -> SealError {
     match error.downcast::<TargetError>() {
-        Ok(TargetError(error)) => Broken::Io(error),
-        Err(_) => Broken::Tampered,
+        Ok(TargetError(error)) => SealError::Io(error),
+        Err(_) => SealError::Tampered,
     }
 }
 
-/// All but the last [`MARK`] bytes of an object.
+/// All but the last [`MAC_BYTES`] bytes of an object.
 struct MacReader<R> {
     target: R,
     hash: HmacSha256,
@@ -204,17 +205,17 @@ struct MacReader<R> {
 
 impl<R: Read> MacReader<R> {
     /// Checks that no data remains, and verifies the MAC.
-    fn verify(mut self) -> Result<(), Broken> {
+    fn verify(mut self) -> Result<(), SealError> {
         let rest = io::copy(&mut self, &mut io::sink()).map_err(classify_io_error)?;
         let right = self.hash.verify_slice(&self.lookahead).is_ok();
-        if rest == 0 && right { Ok(()) } else { Err(Broken::Tampered) }
+        if rest == 0 && right { Ok(()) } else { Err(SealError::Tampered) }
     }
 }
 
 impl<R: Read> Read for MacReader<R> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         let mut buffer = [0; 64 << 10];
-        while !self.ended && self.lookahead.len() <= MARK {
+        while !self.ended && self.lookahead.len() <= MAC_BYTES {
             match self.target.read(&mut buffer) {
                 Ok(0) => self.ended = true,
                 Ok(read) => self.lookahead.extend_from_slice(&buffer[..read]),
@@ -222,7 +223,7 @@ impl<R: Read> Read for MacReader<R> {
                 Err(e) => return Err(io::Error::other(TargetError(e))),
             }
         }
-        let ready = self.lookahead.len().saturating_sub(MARK).min(out.len());
+        let ready = self.lookahead.len().saturating_sub(MAC_BYTES).min(out.len());
         out[..ready].copy_from_slice(&self.lookahead[..ready]);
         self.hash.update(&self.lookahead[..ready]);
         self.lookahead.drain(..ready);
@@ -235,7 +236,7 @@ mod tests {
     use super::*;
 
     fn sealed(data: &[u8], name: &str, identity: &Secret) -> Vec<u8> {
-        let (recipient, seal) = (recipient(identity).unwrap(), seal(identity).unwrap());
+        let (recipient, seal) = (recipient(identity).unwrap(), derive_mac_key(identity).unwrap());
         let mut sealer = Sealer::new(Vec::new(), name, &recipient, &seal).unwrap();
         sealer.write_all(data).unwrap();
         let (object, raw, stored) = sealer.finish().unwrap();
@@ -243,7 +244,7 @@ mod tests {
         object
     }
 
-    fn opened(object: &[u8], name: &str, identity: &Secret) -> Result<Vec<u8>, Broken> {
+    fn opened(object: &[u8], name: &str, identity: &Secret) -> Result<Vec<u8>, SealError> {
         let mut data = Vec::new();
         open(object, name, identity, &mut data).map(|_| data)
     }
@@ -254,18 +255,18 @@ mod tests {
         for data in [&b""[..], b"row", &[7; 300_000], &(0..400_000u32).flat_map(u32::to_le_bytes).collect::<Vec<_>>()] {
             let object = sealed(data, "base/x.age", &identity);
             assert_eq!(opened(&object, "base/x.age", &identity).unwrap(), data);
-            assert!(matches!(opened(&object, "base/x.age", &new_identity()), Err(Broken::Tampered)));
+            assert!(matches!(opened(&object, "base/x.age", &new_identity()), Err(SealError::Tampered)));
         }
         let commented = Secret::new(format!("# of cluster demo\n{}\n", identity.expose()));
         assert_eq!(recipient(&commented).unwrap(), recipient(&identity).unwrap());
-        assert!(matches!(recipient(&Secret::new("AGE-SECRET-KEY-1".into())), Err(Broken::Identity)));
+        assert!(matches!(recipient(&Secret::new("AGE-SECRET-KEY-1".into())), Err(SealError::Identity)));
     }
 
     #[test]
     fn keys_have_the_format_of_age_keygen() {
         let (private, public) = include_str!("../fixtures/age-keygen.txt").trim().split_once('\n').unwrap();
         let key = Secret::new(private.to_owned());
-        assert_eq!((only(&key).unwrap().expose(), recipient(&key).unwrap().as_str()), (private, public));
+        assert_eq!((first_identity(&key).unwrap().expose(), recipient(&key).unwrap().as_str()), (private, public));
     }
 
     #[test]
@@ -277,7 +278,7 @@ mod tests {
         let (identity, directory) = (new_identity(), tempfile::tempdir().unwrap());
         let object = sealed(b"row", "base/x.age", &identity);
         std::fs::write(directory.path().join("key"), identity.expose()).unwrap();
-        std::fs::write(directory.path().join("object"), &object[..object.len() - MARK]).unwrap();
+        std::fs::write(directory.path().join("object"), &object[..object.len() - MAC_BYTES]).unwrap();
         let mut age = std::process::Command::new("age");
         let output = age.args(["--decrypt", "-i", "key", "object"]).current_dir(directory.path()).output().unwrap();
         assert_eq!(zstd::decode_all(&output.stdout[..]).unwrap(), b"row", "{output:?}");
@@ -306,13 +307,13 @@ mod tests {
     fn the_header_identifies_the_key_that_decrypts_an_object() {
         let (old, new) = (new_identity(), new_identity());
         let object = sealed(&[7; 100_000], "base/x.age", &old);
-        let head = &object[..object.len().min(usize::try_from(HEAD).unwrap())];
+        let head = &object[..object.len().min(usize::try_from(HEADER_BYTES).unwrap())];
         let ring = Secret::new(format!("# of two clusters\n{}\n{}\n", new.expose(), old.expose()));
-        assert_eq!(opener(head, &ring).unwrap().expose(), old.expose());
+        assert_eq!(find_decryption_key(head, &ring).unwrap().expose(), old.expose());
         assert!(
-            opener(head, &new).is_none()
-                && opener(b"", &old).is_none()
-                && opener(head, &Secret::new("".into())).is_none()
+            find_decryption_key(head, &new).is_none()
+                && find_decryption_key(b"", &old).is_none()
+                && find_decryption_key(head, &Secret::new("".into())).is_none()
         );
     }
 
@@ -321,8 +322,8 @@ mod tests {
         let identity = new_identity();
         let data: Vec<u8> = (0..100_000u32).flat_map(|n| n.wrapping_mul(2_654_435_761).to_le_bytes()).collect();
         let object = sealed(&data, "base/x.age", &identity);
-        let refused = |object: &[u8], name: &str| matches!(opened(object, name, &identity), Err(Broken::Tampered));
-        for at in [0, 30, 150, 200, object.len() / 2, object.len() - MARK - 1, object.len() - 1] {
+        let refused = |object: &[u8], name: &str| matches!(opened(object, name, &identity), Err(SealError::Tampered));
+        for at in [0, 30, 150, 200, object.len() / 2, object.len() - MAC_BYTES - 1, object.len() - 1] {
             let mut changed = object.clone();
             changed[at] ^= 1;
             assert!(refused(&changed, "base/x.age"), "byte {at}");
@@ -349,7 +350,7 @@ mod tests {
         let object = sealed(&[1; 10_000], "x", &identity);
         for at in [0, 10, object.len() / 2, object.len() - 3] {
             let outcome = open(Fails(&object[..at]), "x", &identity, &mut Vec::new());
-            assert!(matches!(outcome, Err(Broken::Io(_))), "at {at}: {outcome:?}");
+            assert!(matches!(outcome, Err(SealError::Io(_))), "at {at}: {outcome:?}");
         }
     }
 }

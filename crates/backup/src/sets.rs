@@ -15,7 +15,7 @@ pub fn object(name: &str, cluster: &str) -> String {
 }
 
 /// The name of the set, and the identity of its cluster.
-pub fn of_object(object: &str) -> Option<(&str, &str)> {
+pub fn parse_object_name(object: &str) -> Option<(&str, &str)> {
     object.strip_prefix(PREFIX)?.strip_suffix(".json")?.split_once('-')
 }
 
@@ -43,7 +43,7 @@ mod tests {
 
     fn sets(reasons: &[SetReason]) -> Vec<BackupSet> {
         let set = |(taken_s, reason): (i64, &SetReason)| BackupSet {
-            name: crate::stamp(taken_s),
+            name: crate::format_timestamp(taken_s),
             taken_s,
             platform: "rancher-2".to_owned(),
             version: "2.15.0".to_owned(),
@@ -60,8 +60,8 @@ mod tests {
 
     #[test]
     fn an_object_names_its_set_and_its_cluster() {
-        assert_eq!(of_object(&object("20261120T023000Z", "5f0c")), Some(("20261120T023000Z", "5f0c")));
-        assert_eq!(of_object("platform/notes.txt"), None);
+        assert_eq!(parse_object_name(&object("20261120T023000Z", "5f0c")), Some(("20261120T023000Z", "5f0c")));
+        assert_eq!(parse_object_name("platform/notes.txt"), None);
     }
 
     #[test]

@@ -7,10 +7,10 @@
 //! ```
 
 use sha2::{Digest, Sha256};
-use wire::backup::Keep;
+use wire::backup::Retention;
 use wire::etcd::snapshot::EtcdInstance;
 
-use crate::names::{parse_timestamp, stamp};
+use crate::names::{format_timestamp, parse_timestamp};
 use crate::retention::{day, week};
 
 /// Seconds between two snapshots.
@@ -46,16 +46,16 @@ impl Snapshot {
     }
 
     /// The object with the Kubernetes CAs that belong to this snapshot.
-    pub fn authorities(&self) -> String {
+    pub fn ca_object(&self) -> String {
         format!("{}{}-{}.pki", folder(EtcdInstance::Kubernetes), self.name(), self.cluster)
     }
 
     /// The name that operators see.
     pub fn name(&self) -> String {
-        format!("{}-{}", stamp(self.taken_s), self.host)
+        format!("{}-{}", format_timestamp(self.taken_s), self.host)
     }
 
-    pub fn of_object(of: EtcdInstance, object: &str) -> Option<Self> {
+    pub fn from_object_name(of: EtcdInstance, object: &str) -> Option<Self> {
         let (name, cluster) = object.strip_prefix(folder(of))?.strip_suffix(".age")?.rsplit_once('-')?;
         let (time, host) = name.split_once('-')?;
         Some(Self { taken_s: parse_timestamp(time)?, host: host.to_owned(), cluster: cluster.to_owned() })
@@ -71,13 +71,13 @@ pub fn is_due(rank: usize, latest_s: Option<i64>, asked_s: i64, now_s: i64) -> b
 
 /// Returns `last_s` if the next snapshot is overdue. Snapshots are taken when binary logs are archived, which may be
 /// infrequent.
-pub fn late(last_s: i64, binlogs_every_s: u64, now_s: i64) -> Option<i64> {
+pub fn overdue_since(last_s: i64, binlogs_every_s: u64, now_s: i64) -> Option<i64> {
     let limit = i64::try_from(binlogs_every_s.saturating_mul(2)).unwrap_or(i64::MAX).max(LATE_S);
     (now_s - last_s > limit).then_some(last_s)
 }
 
 /// This cluster's snapshots to delete. All of the last 24 hours are kept, and the last of each day and week in `keep`.
-pub fn outdated<'s>(keep: Keep, all: &'s [Snapshot], cluster: &str, now_s: i64) -> Vec<&'s Snapshot> {
+pub fn outdated<'s>(keep: Retention, all: &'s [Snapshot], cluster: &str, now_s: i64) -> Vec<&'s Snapshot> {
     let mut newest_first: Vec<&Snapshot> = all.iter().filter(|s| s.cluster == cluster).collect();
     newest_first.sort_by_key(|s| std::cmp::Reverse(s.taken_s));
     let last_of = |count: u32, period: fn(i64) -> i64| {
@@ -111,7 +111,7 @@ impl SnapshotVerifier {
         self.digest.update(self.last.drain(..sure).as_slice());
     }
 
-    pub fn is_whole(self) -> bool {
+    pub fn is_intact(self) -> bool {
         self.bytes % PAGE == DIGEST as u64 && self.digest.finalize().as_slice() == self.last
     }
 }
@@ -131,11 +131,14 @@ mod tests {
     fn names_round_trip() {
         let snapshot = at(0);
         assert_eq!(snapshot.object(EtcdInstance::Cluster), "etcd/20261116T000000Z-db-2-5f0c.age");
-        assert_eq!(Snapshot::of_object(EtcdInstance::Cluster, &snapshot.object(EtcdInstance::Cluster)), Some(snapshot));
-        assert_eq!(Snapshot::of_object(EtcdInstance::Kubernetes, &at(0).object(EtcdInstance::Cluster)), None);
-        assert_eq!(Snapshot::of_object(EtcdInstance::Kubernetes, &at(0).authorities()), None);
+        assert_eq!(
+            Snapshot::from_object_name(EtcdInstance::Cluster, &snapshot.object(EtcdInstance::Cluster)),
+            Some(snapshot)
+        );
+        assert_eq!(Snapshot::from_object_name(EtcdInstance::Kubernetes, &at(0).object(EtcdInstance::Cluster)), None);
+        assert_eq!(Snapshot::from_object_name(EtcdInstance::Kubernetes, &at(0).ca_object()), None);
         for object in ["etcd/x.age", "etcd/20261116T000000Z-5f0c", "base/20261116T000000Z-db-2.age", "etcd/-a-b.age"] {
-            assert_eq!(Snapshot::of_object(EtcdInstance::Cluster, object), None, "{object}");
+            assert_eq!(Snapshot::from_object_name(EtcdInstance::Cluster, object), None, "{object}");
         }
     }
 
@@ -151,13 +154,13 @@ mod tests {
     fn retention_keeps_24_hours_and_the_last_of_each_day_and_week() {
         let all: Vec<_> = (0..24 * 30).map(at).collect();
         let now_s = MONDAY + 24 * 30 * HOUR;
-        let gone = outdated(Keep { daily: 2, weekly: 3 }, &all, "5f0c", now_s);
+        let gone = outdated(Retention { daily: 2, weekly: 3 }, &all, "5f0c", now_s);
         let stay: Vec<_> = all.iter().filter(|s| !gone.contains(s)).map(|s| (s.taken_s - MONDAY) / HOUR).collect();
         // The thirty days end on a Tuesday. Kept: the last of two Sundays and of Monday, and the last 24 hours.
         let hours: Vec<_> = [24 * 21 - 1, 24 * 28 - 1, 24 * 29 - 1].into_iter().chain(24 * 29 + 1..24 * 30).collect();
         assert_eq!(stay, hours);
-        assert_eq!(outdated(Keep { daily: 0, weekly: 0 }, &all, "another", now_s), Vec::<&Snapshot>::new());
-        assert_eq!(outdated(Keep { daily: 0, weekly: 0 }, &all[..1], "5f0c", now_s), Vec::<&Snapshot>::new());
+        assert_eq!(outdated(Retention { daily: 0, weekly: 0 }, &all, "another", now_s), Vec::<&Snapshot>::new());
+        assert_eq!(outdated(Retention { daily: 0, weekly: 0 }, &all[..1], "5f0c", now_s), Vec::<&Snapshot>::new());
     }
 
     #[test]
@@ -167,7 +170,7 @@ mod tests {
         let proved = |bytes: &[u8], pieces: usize| {
             let mut proof = SnapshotVerifier::default();
             bytes.chunks(pieces).for_each(|piece| proof.update(piece));
-            proof.is_whole()
+            proof.is_intact()
         };
         assert!(proved(&whole, 5) && proved(&whole, 4096));
         assert!(!proved(&whole[..1024], 100) && !proved(&data, 512) && !proved(b"", 1));

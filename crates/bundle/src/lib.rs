@@ -15,7 +15,7 @@ use std::path::Path;
 use wire::Note;
 
 /// The error for a bundle or recipe input that cannot be read.
-pub fn unreadable(path: &Path) -> impl FnOnce(std::io::Error) -> Note + use<> {
+pub fn read_error(path: &Path) -> impl FnOnce(std::io::Error) -> Note + use<> {
     let note = Note::new("bundle-unreadable").with("path", path.display());
     move |error| note.with("error", error)
 }

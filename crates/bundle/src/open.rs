@@ -13,7 +13,7 @@ use wire::registry::{CHARTS, Catalogue, Content, Digest, FILES, Image, PACKAGES,
 
 use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, read_limited};
 use crate::parts::Parts;
-use crate::unreadable;
+use crate::read_error;
 
 /// The limit of images and files. Each takes one or a few inodes on the hosts.
 pub const MAX_ITEMS: usize = 100_000;
@@ -84,7 +84,7 @@ impl Bundle {
     /// # Errors
     /// If the file is not a bundle, or is damaged or untrusted.
     pub fn open(path: &Path, trusted: Option<&str>) -> Result<Self, Note> {
-        let parts = Parts::find(path).map_err(unreadable(path))?;
+        let parts = Parts::find(path).map_err(read_error(path))?;
         Self::read(parts, trusted)
             .map_err(|why| Note::new("bundle-refused").with("path", path.display()).with_note("why", &why))
     }
@@ -93,7 +93,7 @@ impl Bundle {
         let (blobs, files) = contents(&parts)?;
         let file = |name: &str| {
             let entry = files.get(name).ok_or_else(|| Note::new("bundle-none"))?;
-            read_limited(oci::LONGEST_LIST, parts.read(entry.at, entry.size)).map_err(unreadable(Path::new(name)))
+            read_limited(oci::MAX_INDEX_BYTES, parts.read(entry.at, entry.size)).map_err(read_error(Path::new(name)))
         };
         let (index, signature) = (file(INDEX)?, serde_json::from_slice::<Signature>(&file(SIGNATURE)?).ok());
         let signed = signature.filter(|s| signer::has_signed(&s.signer, &index, &s.signature));
@@ -119,17 +119,18 @@ impl Bundle {
             Some(entry) => entry.size == **size,
             None => bundle.left_out.contains(*digest),
         };
-        bundle
-            .damaged(&bundle.catalogue.sizes.iter().filter(|blob| !is_there(blob)).map(|(d, _)| d.clone()).collect())?;
+        bundle.report_damaged(
+            &bundle.catalogue.sizes.iter().filter(|blob| !is_there(blob)).map(|(d, _)| d.clone()).collect(),
+        )?;
         Ok(bundle)
     }
 
     fn build_catalogue(&self, index: &Manifest, platforms: &[String]) -> Result<Catalogue, Note> {
         let (mut catalogue, mut layers, mut read) = (Catalogue::default(), 0, 0);
         for top in index.manifests.iter().flatten() {
-            let blobs = if let Some(name) = top.says(oci::NAME) {
+            let blobs = if let Some(name) = top.annotation(oci::NAME) {
                 let (image, blobs) = oci::walk(top, platforms, &mut |manifest| {
-                    let bytes = self.manifest(manifest, oci::LONGEST)?;
+                    let bytes = self.manifest(manifest, oci::MAX_MANIFEST_BYTES)?;
                     read += manifest.size;
                     catalogue.sizes.insert(manifest.digest.clone(), manifest.size);
                     if read > MAX_TOTAL_MANIFEST_BYTES { Err(too_large()) } else { Ok(bytes) }
@@ -138,9 +139,10 @@ impl Bundle {
                 blobs
             } else {
                 read += top.size;
-                let files = Manifest::read(&self.manifest(top, oci::LONGEST_LIST)?)?.layers.unwrap_or_default();
-                let named =
-                    |file: &Descriptor| (file.says(oci::TITLE).unwrap_or_default().to_owned(), file.digest.clone());
+                let files = Manifest::read(&self.manifest(top, oci::MAX_INDEX_BYTES)?)?.layers.unwrap_or_default();
+                let named = |file: &Descriptor| {
+                    (file.annotation(oci::TITLE).unwrap_or_default().to_owned(), file.digest.clone())
+                };
                 catalogue.files.extend(files.iter().map(named));
                 files
             };
@@ -161,10 +163,11 @@ impl Bundle {
             return Err(too_large());
         }
         let bytes = self.blob(&descriptor.digest).and_then(|blob| read_limited(descriptor.size, blob).ok());
-        let right =
-            bytes.filter(|bytes| (hash::of(bytes), bytes.len() as u64) == (descriptor.digest.clone(), descriptor.size));
+        let right = bytes.filter(|bytes| {
+            (hash::digest_bytes(bytes), bytes.len() as u64) == (descriptor.digest.clone(), descriptor.size)
+        });
         right.ok_or_else(|| {
-            Note::new("bundle-damaged").with("names", descriptor.says(oci::NAME).unwrap_or(INDEX).escape_debug())
+            Note::new("bundle-damaged").with("names", descriptor.annotation(oci::NAME).unwrap_or(INDEX).escape_debug())
         })
     }
 
@@ -172,7 +175,7 @@ impl Bundle {
     ///
     /// # Errors
     /// If there are any.
-    pub fn damaged(&self, blobs: &BTreeSet<Digest>) -> Result<(), Note> {
+    pub fn report_damaged(&self, blobs: &BTreeSet<Digest>) -> Result<(), Note> {
         let names = self.catalogue.needing(blobs);
         if names.is_empty() { Ok(()) } else { Err(Note::new("bundle-damaged").with("names", abbreviated_list(&names))) }
     }
@@ -189,7 +192,9 @@ impl Bundle {
                 .and_then(|mut blob| hash::digest_reader(&mut blob).ok())
                 .is_some_and(|(d, _)| d == *digest)
         };
-        self.damaged(&blobs.iter().map(|(digest, _)| (*digest).clone()).filter(|digest| !is_right(digest)).collect())?;
+        self.report_damaged(
+            &blobs.iter().map(|(digest, _)| (*digest).clone()).filter(|digest| !is_right(digest)).collect(),
+        )?;
         Ok(self.bytes())
     }
 
@@ -202,7 +207,7 @@ impl Bundle {
         self.parts.files()
     }
 
-    pub fn carries(&self, digest: &Digest) -> bool {
+    pub fn contains_blob(&self, digest: &Digest) -> bool {
         self.blobs.contains_key(digest)
     }
 
@@ -215,18 +220,18 @@ impl Bundle {
     ///
     /// # Errors
     /// When the bundle's files cannot be read.
-    pub fn piece(&self, digest: &Digest, from: u64, most: u64) -> Result<Vec<u8>, Note> {
+    pub fn read_range(&self, digest: &Digest, from: u64, most: u64) -> Result<Vec<u8>, Note> {
         let (at, left) =
             self.blobs.get(digest).map_or((0, 0), |e| (e.at + from.min(e.size), e.size.saturating_sub(from)));
         let mut bytes = vec![0; usize::try_from(left.min(most)).unwrap_or_default()];
-        self.parts.read(at, left).read_exact(&mut bytes).map_err(unreadable(&self.parts.file_of(at)))?;
+        self.parts.read(at, left).read_exact(&mut bytes).map_err(read_error(&self.parts.file_of(at)))?;
         Ok(bytes)
     }
 
     /// The bundle's description for a generation, and its serialized catalogue.
     pub fn content(&self) -> (Content, Vec<u8>) {
         let bytes = serde_json::to_vec(&self.catalogue).unwrap_or_default();
-        let (catalogue, catalogue_size) = (hash::of(&bytes), bytes.len() as u64);
+        let (catalogue, catalogue_size) = (hash::digest_bytes(&bytes), bytes.len() as u64);
         let samples = samples(&self.catalogue);
         (Content { bundle: self.name.clone(), created_s: self.created_s, catalogue, catalogue_size, samples }, bytes)
     }
@@ -237,7 +242,7 @@ type Contents = (BTreeMap<Digest, Entry>, BTreeMap<String, Entry>);
 /// The blobs of an archive, and its three other files. Other entries are rejected, so manual unpacking is safe.
 fn contents(parts: &Parts) -> Result<Contents, Note> {
     let (mut blobs, mut files) = Contents::default();
-    if let Some(part) = parts.faulty() {
+    if let Some(part) = parts.find_incomplete_part() {
         return Err(Note::new("bundle-cut-off").with("file", part.display()));
     }
     for (count, entry) in archive::entries(parts).enumerate() {
@@ -247,7 +252,7 @@ fn contents(parts: &Parts) -> Result<Contents, Note> {
             | io::ErrorKind::InvalidData
             | io::ErrorKind::NotFound
             | io::ErrorKind::InvalidInput => Note::new("bundle-cut-off").with("file", parts.file_of(at).display()),
-            _ => unreadable(&parts.file_of(at))(error),
+            _ => read_error(&parts.file_of(at))(error),
         })?;
         let folder = entry.kind.is_dir() && ["", "blobs/", "blobs/sha256/"].contains(&entry.name.as_str());
         if count > MAX_BLOBS {

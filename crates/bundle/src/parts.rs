@@ -65,7 +65,7 @@ impl Parts {
     }
 
     /// A part before the last one that is missing or short.
-    pub fn faulty(&self) -> Option<PathBuf> {
+    pub fn find_incomplete_part(&self) -> Option<PathBuf> {
         let size = self.size?;
         let number =
             (0..).find(|number| fs::metadata(self.part(*number)).ok().is_none_or(|part| part.len() != size))?;

@@ -22,7 +22,7 @@ pub enum Phase {
 impl Phase {
     /// Derived from the cluster's secrets, so that any run can resume a rotation.
     pub fn of(secrets: &ClusterSecrets) -> Self {
-        match pki::first(&secrets.root_certificate) {
+        match pki::first_certificate(&secrets.root_certificate) {
             _ if secrets.next_authority.is_some() => Self::Announced,
             first if first.trim_end() != secrets.root_certificate.trim_end() => Self::Replaced,
             _ => Self::Settled,

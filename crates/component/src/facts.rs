@@ -9,13 +9,13 @@ use wire::query::Query;
 
 /// One host of a cluster, with its facts.
 #[derive(Clone, Copy)]
-pub struct At<'a> {
+pub struct HostFacts<'a> {
     pub cluster: &'a Cluster,
     pub host: &'a Host,
     pub facts: &'a Facts,
 }
 
-impl<'a> At<'a> {
+impl<'a> HostFacts<'a> {
     /// The host's answer to a query, or `None` if it was not asked.
     pub fn fact<A>(&self, query: &Query<A>) -> Option<&'a A> {
         self.facts.get(query)
@@ -53,7 +53,7 @@ impl<'a> ClusterFacts<'a> {
     }
 
     /// Whether the unit has ever started successfully on the host, regardless of its current state.
-    pub fn came_up(&self, host: &HostName, unit: &str) -> bool {
+    pub fn has_ever_started(&self, host: &HostName, unit: &str) -> bool {
         self.facts.get(host).is_some_and(|f| f.came_up.iter().any(|u| u == unit))
     }
 

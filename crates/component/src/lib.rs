@@ -76,17 +76,17 @@ mod survey;
 
 use model::{Cluster, Host, HostName};
 use wire::engines::Image;
-use wire::{FactQuery, Facts, Opening, Resource};
+use wire::{FactQuery, Facts, FirewallRule, Resource};
 
 pub use agreement::Agreement;
 pub use authorities::OwnAuthorities;
 pub use declaration::Declaration;
 pub use descriptor::{Descriptor, Engine, Messages, Order, Rollout, UpgradePath};
 pub use disruption::{Disruption, VipRoles};
-pub use facts::{At, ClusterFacts};
+pub use facts::{ClusterFacts, HostFacts};
 pub use failure_model::{FailureModel, unit_failures};
 pub use host_work::HostWork;
-pub use membership::{COPY_LIMIT, Membership, MembershipPlan, Snapshots, Start};
+pub use membership::{COPY_TIMEOUT_S, Membership, MembershipPlan, Snapshots, Start};
 pub use monitoring::{AlertRule, Gauge, HealthCheck, Metric, Monitoring, Reports};
 pub use package::Package;
 pub use preflight::{Finding, Preflight, Severity};
@@ -115,13 +115,13 @@ pub trait Component: Declaration + Sync {
     }
 
     /// The desired state of a host, with units last.
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         vec![]
     }
 
     /// The desired state of a host that uses the engine image, given the `packages` of all components. `None` selects the
     /// standard conversion, `components::installed::desired`.
-    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+    fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         None
     }
 
@@ -146,7 +146,7 @@ pub trait Component: Declaration + Sync {
     }
 
     /// The traffic of a network that its hosts route, for preflight and firewall rules.
-    fn routed_traffic(&self, cluster: &Cluster) -> Vec<Opening> {
+    fn routed_traffic(&self, cluster: &Cluster) -> Vec<FirewallRule> {
         vec![]
     }
 

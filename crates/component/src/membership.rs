@@ -67,7 +67,7 @@ impl Membership for markers::Defaults {
 }
 
 /// The start timeout, in seconds, of a member that copies all data from another one.
-pub const COPY_LIMIT: u64 = 3600;
+pub const COPY_TIMEOUT_S: u64 = 3600;
 
 /// The result of [`Membership::plan`].
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -78,7 +78,7 @@ pub struct MembershipPlan {
     /// The only members that can try a new version, each with the unit whose restart clients notice. They change first.
     pub first: Vec<(HostName, String)>,
     /// Members that the engine knows and the cluster file does not list.
-    pub strangers: Vec<String>,
+    pub unknown_members: Vec<String>,
     /// Resources that a member applies once its unit runs.
     pub then: BTreeMap<HostName, Vec<Resource>>,
     /// Set if its start causes an outage that lasts until the whole change is done: the components that must run on every

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, Host, HostName};
-use wire::reach::Choice;
+use wire::reach::ElectionGroup;
 use wire::{Note, Probe, ProbeReport};
 
 use super::{Survey, SurveyReports, markers};
@@ -75,7 +75,7 @@ pub trait Monitoring: markers::Monitoring {
 
     /// Groups in which one host is active, such as the holder of a virtual IP, with the addresses for probing each
     /// candidate. An unreachable candidate yields to a reachable one.
-    fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
+    fn elections(&self, cluster: &Cluster) -> Vec<ElectionGroup> {
         vec![]
     }
 }

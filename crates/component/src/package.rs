@@ -1,7 +1,7 @@
 //! A distribution package that a component needs, with the effects of its install scripts.
 
 use model::Cluster;
-use wire::engines::{DECLARED, DataInitCommand, Setup};
+use wire::engines::{DataInitCommand, Setup, TMPFILES_PREFIX};
 
 /// A distribution package, and the effects of its install scripts.
 #[derive(Clone, Copy, Debug)]
@@ -51,9 +51,9 @@ impl Package {
         }
     }
 
-    /// Whether a host gets it from an image; see [`is_taken`].
-    pub fn is_taken(&self, owned: &[String]) -> bool {
-        is_taken(self.name, owned)
+    /// Whether a host gets it from an image; see [`is_from_image`].
+    pub fn is_from_image(&self, owned: &[String]) -> bool {
+        is_from_image(self.name, owned)
     }
 
     /// The setup in its serializable form.
@@ -70,11 +70,11 @@ impl Package {
 
 /// Whether a host gets a package from an image, based on the resources that Quorate owns there. A package that every
 /// image has is detected only if it declares directories.
-pub fn is_taken(package: &str, owned: &[String]) -> bool {
+pub fn is_from_image(package: &str, owned: &[String]) -> bool {
     owned.iter().any(|key| declared_by(key) == Some(package))
 }
 
 /// The package whose tmpfiles.d file has this resource key.
 pub fn declared_by(key: &str) -> Option<&str> {
-    key.strip_prefix("file:")?.strip_prefix(DECLARED)?.strip_suffix(".conf")
+    key.strip_prefix("file:")?.strip_prefix(TMPFILES_PREFIX)?.strip_suffix(".conf")
 }

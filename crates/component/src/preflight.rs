@@ -6,7 +6,7 @@ use wire::engines::Image;
 use wire::relocation::HostMove;
 use wire::{FactQuery, Note};
 
-use super::facts::At;
+use super::facts::HostFacts;
 use super::markers;
 
 /// A component's additional checks of the hosts and the cluster file.
@@ -17,7 +17,7 @@ pub trait Preflight: markers::Preflight {
     }
 
     /// Findings in a host's facts.
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         vec![]
     }
 
@@ -37,7 +37,7 @@ pub trait Preflight: markers::Preflight {
     }
 
     /// Why a host cannot use this engine image.
-    fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
+    fn image_refusal(&self, at: HostFacts<'_>, image: &Image) -> Option<Note> {
         None
     }
 

@@ -4,7 +4,7 @@ use model::Host;
 use wire::Note;
 use wire::relocation::HostMove;
 
-use super::facts::{At, ClusterFacts};
+use super::facts::{ClusterFacts, HostFacts};
 use super::host_work::HostWork;
 
 /// The result of [`Membership::relocation`](super::Membership::relocation).
@@ -28,11 +28,11 @@ pub struct Relocation {
 
 impl<'a> ClusterFacts<'a> {
     /// Those of these hosts that move, are reachable and still have the cluster's files.
-    pub fn moved(&self, hosts: &[&'a Host], moves: &'a [HostMove]) -> Vec<(At<'a>, &'a HostMove)> {
+    pub fn moved(&self, hosts: &[&'a Host], moves: &'a [HostMove]) -> Vec<(HostFacts<'a>, &'a HostMove)> {
         let moved = |&host: &&'a Host| {
             let change = moves.iter().find(|change| change.name == host.name.as_str())?;
             let facts = self.facts.get(&host.name).filter(|facts| facts.cluster.is_some())?;
-            Some((At { cluster: self.cluster, host, facts }, change))
+            Some((HostFacts { cluster: self.cluster, host, facts }, change))
         };
         hosts.iter().filter_map(moved).collect()
     }

@@ -166,7 +166,7 @@ impl Rule {
     }
 
     /// The rule's external dependencies, in order and without duplicates.
-    pub fn outside(&self) -> Vec<&str> {
+    pub fn external_dependencies(&self) -> Vec<&str> {
         let mut found: Vec<&str> = match self {
             Self::Outside(what) => vec![what.as_str()],
             Self::Up { .. } => vec![],
@@ -174,7 +174,7 @@ impl Rule {
             | Self::Any(of)
             | Self::AtLeast { of, .. }
             | Self::Quorum { of, .. }
-            | Self::Succession { of, .. } => of.iter().flat_map(Self::outside).collect(),
+            | Self::Succession { of, .. } => of.iter().flat_map(Self::external_dependencies).collect(),
         };
         let mut seen = std::collections::BTreeSet::new();
         found.retain(|what| seen.insert(*what));

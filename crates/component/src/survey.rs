@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Capability, HostName};
-use wire::{Note, Opening, Probe, ProbeReport};
+use wire::{FirewallRule, Note, Probe, ProbeReport};
 
 /// A probe that runs on all hosts of a component in parallel. A failed report means that the result is unknown.
 #[derive(Clone, Debug)]
@@ -14,7 +14,7 @@ pub struct Survey {
     /// Finds the faults. It must ignore traffic to hosts without a report, whose failure is reported elsewhere.
     pub evaluate: fn(&SurveyReports) -> SurveyResult,
     /// The traffic that the probe depends on. A suspect's firewall that refuses any of it is reported as the cause.
-    pub openings: Vec<Opening>,
+    pub openings: Vec<FirewallRule>,
     /// The note for such a firewall. Its arguments are `by`, `what` and `lines`.
     pub firewall_note: &'static str,
     /// The capability that a host with a fault cannot provide.

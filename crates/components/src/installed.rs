@@ -3,14 +3,14 @@
 
 use model::Cluster;
 use wire::engines::{Image, SETTINGS};
-use wire::{Resource, Touch, UnitEffect};
+use wire::{Resource, UnitEffect, UnitTrigger};
 
 use crate::builtin;
-use crate::component::{At, Component};
+use crate::component::{Component, HostFacts};
 use crate::service::image;
 use crate::shared::images::{is_standard, with_image};
 
-pub use crate::component::package::{Package, declared_by, is_taken};
+pub use crate::component::package::{Package, declared_by, is_from_image};
 pub use crate::shared::images::uses_image;
 
 /// The image's packages in addition to those that components declare: their undeclared dependencies, a shell for their
@@ -49,7 +49,7 @@ pub fn packages_for(clusters: &[Cluster]) -> Vec<Package> {
 }
 
 /// The packages that this cluster needs in an image and that this image lacks.
-pub fn left_out(cluster: &Cluster, image: &Image) -> Vec<String> {
+pub fn missing_from_image(cluster: &Cluster, image: &Image) -> Vec<String> {
     let engines =
         packages().into_iter().filter(|p| p.only_for.is_some_and(|needs| needs(cluster)) && !image.has(p.name));
     engines.map(|p| p.name.to_owned()).chain(&image::own_packages(cluster) - &image.of_services).collect()
@@ -68,7 +68,7 @@ pub fn packages() -> Vec<Package> {
 
 /// A component's desired state on a host that gets the engines from this image. A component that declares no packages keeps
 /// its resources: the operator's own packages are not engines.
-pub fn desired(component: &dyn Component, at: At<'_>, image: &Image) -> Vec<Resource> {
+pub fn desired(component: &dyn Component, at: HostFacts<'_>, image: &Image) -> Vec<Resource> {
     let packages = packages();
     component.desired_in_image(at, image, &packages).unwrap_or_else(|| match component.descriptor().packages {
         [] => component.desired(at),
@@ -78,7 +78,7 @@ pub fn desired(component: &dyn Component, at: At<'_>, image: &Image) -> Vec<Reso
 
 /// Converts resources for a host that switches from an image back to packages.
 pub fn with_packages(resources: Vec<Resource>) -> Vec<Resource> {
-    let touch = |unit: &&str| Touch { unit: (*unit).to_owned(), effect: UnitEffect::Restart };
+    let touch = |unit: &&str| UnitTrigger { unit: (*unit).to_owned(), effect: UnitEffect::Restart };
     let outside = |resource| match resource {
         Resource::Package { name, .. } => {
             let units = packages().into_iter().find(|p| p.name == name).map_or(&[][..], |p| p.units);
@@ -151,7 +151,7 @@ mod tests {
         let facts = wire::Facts::default();
         for component in crate::all() {
             for host in component.hosts(&cluster) {
-                for resource in component.desired(crate::At { cluster: &cluster, host, facts: &facts }) {
+                for resource in component.desired(crate::HostFacts { cluster: &cluster, host, facts: &facts }) {
                     let Resource::Package { name, .. } = resource else { continue };
                     assert!(packages().iter().any(|p| p.name == name), "{name}");
                 }

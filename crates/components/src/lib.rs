@@ -53,16 +53,16 @@ pub use agent::CONFIGURATION as AGENT_CONFIGURATION;
 pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
 pub use backup::RESTORE_ORPHANS;
 pub use backup::placement::{
-    backup_hosts as backup_keepers, backup_hosts_down_error as backup_keepers_down,
-    kubernetes_not_backed_up as kubernetes_unsaved, local_backup_dir as backups_in, masters as backup_masters,
-    no_backup_hosts_error as without_backups,
+    backup_hosts as backup_access_hosts, backup_hosts_down_error as backup_hosts_unreachable_error,
+    kubernetes_not_backed_up as kubernetes_backup_warning, local_backup_dir as local_backup_directory,
+    masters as backup_control_plane_nodes, no_backup_hosts_error as backups_unavailable_error,
 };
 pub use builtin::{add, all};
 pub use component::{
-    Agreement, AlertRule, At, COPY_LIMIT, Caller, Capability, ClusterFacts, ClusterResources, Component, Deployable,
-    Descriptor, Disruption, Engine, FailureModel, Finding, Gauge, HealthCheck, Losses, Membership, MembershipPlan,
-    Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity, Snapshots, Start,
-    UpgradePath, VipRoles, declare_component, quorum, succession, unit_failures,
+    Agreement, AlertRule, COPY_TIMEOUT_S, Caller, Capability, ClusterFacts, ClusterResources, Component, Deployable,
+    Descriptor, Disruption, Engine, FailureModel, Finding, Gauge, HealthCheck, HostFacts, Losses, Membership,
+    MembershipPlan, Messages, Metric, Monitoring, Order, Port, Preflight, Reports, Rollout, Rule, Severity, Snapshots,
+    Start, UpgradePath, VipRoles, declare_component, quorum, succession, unit_failures,
 };
 pub use database::balancer::SOCKET as BALANCER_SOCKET;
 pub use database::external::{CA_FILE as EXTERNAL_CA_FILE, version as external_version};
@@ -88,15 +88,15 @@ pub use etcd::{
     own_local_only as etcd_own_local_only,
 };
 pub use gateway::certificates::file as gateway_certificate;
-pub use gateway::proxy::{HEALTH as GATEWAY_PAGE, configuration as gateway_configuration};
+pub use gateway::proxy::{HEALTH as GATEWAY_HEALTH_PATH, configuration as gateway_configuration};
 pub use kubernetes::runtime::binary_directories;
 pub use link::primary_link_probe;
 pub use model::places;
 pub use overview::{
-    after, after_everywhere, attach_inputs, by_id, capabilities, capability_of, console_clash, export,
-    external_balancer, external_facts, external_query, foundation, handover, held_with_inbound_blocked, hosts_of,
-    hosts_with_data, is_part, logins, messages, needing_bundle, needs_services, number, of_leaf, on, openings,
-    published, secrets, service_clash, undeployable, used_by_hosts, watched_outside,
+    after, after_everywhere, attach_inputs, by_id, by_leaf, capabilities, capability_of, console_clash, export,
+    external_balancer, external_facts, external_query, firewall_rules, foundation, handover, held_with_inbound_blocked,
+    hosts_of, hosts_with_data, is_part, logins, messages, monitored_external_dependencies, needing_bundle,
+    needs_services, number, on, published, secrets, service_clash, undeployable, used_by_hosts,
 };
 pub use platform::handover::queries as handover_queries;
 pub use platform::installer::wants_etcd_secret;
@@ -119,8 +119,8 @@ pub use shared::units::{
 };
 pub use shared::{agent_config, directory, plain_file, render};
 pub use singleton::lease_controller::served_by;
-pub use singleton::site::Site as OnceSite;
+pub use singleton::site::Site as SingletonSite;
 pub use storage::class::storage_class;
 pub use storage::mounts::VERDICT as STORAGE_VERDICT;
-pub use vip::{DROP_IN as VIP_DROP_IN, Held, SETTINGS as VIP_SETTINGS, UNIT as VIP_UNIT};
+pub use vip::{AffectedAddress, DROP_IN as VIP_DROP_IN, SETTINGS as VIP_SETTINGS, UNIT as VIP_UNIT};
 pub use watchdog::vip_needs;

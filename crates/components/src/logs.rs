@@ -6,7 +6,7 @@ use model::{Cluster, Host, HostName};
 use wire::{Facts, Note, Resource};
 
 use crate::builtin::all;
-use crate::component::{At, Component};
+use crate::component::{Component, HostFacts};
 use crate::overview::is_part;
 use crate::shared::ids::service_leaf;
 
@@ -55,7 +55,7 @@ pub fn secret_files(cluster: &Cluster, host: &Host) -> BTreeSet<std::path::PathB
 }
 
 fn resources(component: &dyn Component, cluster: &Cluster, host: &Host) -> Vec<Resource> {
-    component.desired(At { cluster, host, facts: &Facts::default() })
+    component.desired(HostFacts { cluster, host, facts: &Facts::default() })
 }
 
 /// The unit that a resource runs, defines or extends. Units that timers and daemons start have only a file.

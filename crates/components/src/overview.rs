@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, Endpoint, Host, HostName};
-use wire::{Note, Opening, Probe};
+use wire::{FirewallRule, Note, Probe};
 
 use crate::builtin::{CATALOG, all};
-use crate::component::{At, Capability, Component, Deployable, Descriptor, Losses, Messages, Rule};
+use crate::component::{Capability, Component, Deployable, Descriptor, HostFacts, Losses, Messages, Rule};
 use crate::database::external;
 use crate::database::replication::replicas::Replicas;
 use crate::platform::site::{Handover, Site};
@@ -14,7 +14,7 @@ use crate::reach::export::Balancer;
 use crate::reach::{self, Published};
 use crate::shared::capacity;
 use crate::shared::ids::{self, MOUNT, VIP};
-use crate::vip::{self, Held};
+use crate::vip::{self, AffectedAddress};
 use crate::{console, firewall, outside, platform, service};
 
 /// The query of an external database that must succeed before a host that needs it is changed.
@@ -23,12 +23,12 @@ pub fn external_query(cluster: &Cluster, host: &Host) -> Option<wire::FactQuery>
 }
 
 /// A host's answer to [`external_query`].
-pub fn external_facts(at: At<'_>) -> Option<&external::Answer> {
+pub fn external_facts(at: HostFacts<'_>) -> Option<&external::Answer> {
     at.fact(&external::query(at.cluster, at.host)?)
 }
 
 /// The external dependencies that are monitored, each with the component that probes it.
-pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
+pub fn monitored_external_dependencies(cluster: &Cluster) -> Vec<(String, &'static str)> {
     let storage =
         outside::storage_dependency(cluster).filter(|_| cluster.export().is_some()).map(|event| (event, MOUNT));
     outside::database_dependency(cluster).map(|event| (event, ids::EXTERNAL)).into_iter().chain(storage).collect()
@@ -72,7 +72,7 @@ pub fn number(id: &str) -> usize {
 }
 
 /// The component of a rule's leaf. A leaf is a component's identifier, or a part such as `service/NAME`.
-pub fn of_leaf(leaf: &str) -> Option<&'static dyn Component> {
+pub fn by_leaf(leaf: &str) -> Option<&'static dyn Component> {
     by_id(leaf.split('/').next().unwrap_or(leaf))
 }
 
@@ -83,7 +83,7 @@ pub fn is_part(leaf: &str, component: &str) -> bool {
 
 /// The hosts that a component, or a part of one, runs on.
 pub fn hosts_of<'c>(cluster: &'c Cluster, leaf: &str) -> Vec<&'c Host> {
-    let mut parts = of_leaf(leaf).into_iter().flat_map(|component| component.parts(cluster));
+    let mut parts = by_leaf(leaf).into_iter().flat_map(|component| component.parts(cluster));
     parts.find(|(part, _)| part == leaf).map(|(_, hosts)| hosts).unwrap_or_default()
 }
 
@@ -118,7 +118,7 @@ pub fn attach_inputs(
 
 /// The capability that an endpoint provides.
 pub fn capability_of(endpoint: &Endpoint) -> Capability {
-    CATALOG.behind(endpoint)
+    CATALOG.endpoint_capability(endpoint)
 }
 
 /// The hosts that keep data of any component.
@@ -206,8 +206,8 @@ with_catalog! {
     console_clash(cluster: &Cluster) -> Option<(&Host, Note)> = console::clash;
     export(cluster: &Cluster, balancer: Balancer) -> Result<String, Note> = reach::export::export;
     handover(site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> = platform::handover::prepare;
-    held_with_inbound_blocked(cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> = vip::held_with_inbound_blocked;
-    openings(cluster: &Cluster, host: &Host) -> Vec<Opening> = firewall::firewall_rules;
+    held_with_inbound_blocked(cluster: &Cluster, host: &HostName) -> Vec<(Capability, AffectedAddress)> = vip::held_with_inbound_blocked;
+    firewall_rules(cluster: &Cluster, host: &Host) -> Vec<FirewallRule> = firewall::firewall_rules;
     published(cluster: &Cluster) -> Vec<Published<'_>> = reach::published;
     service_clash(cluster: &Cluster) -> Option<(&Host, Note)> = service::clashes::in_file;
     used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool = reach::used_by_hosts;

@@ -6,7 +6,7 @@
 use std::path::Path;
 
 use wire::Resource;
-use wire::kubernetes::{Master, Work};
+use wire::kubernetes::{ControlPlaneNode, Work};
 
 use crate::gateway::page;
 use crate::shared::units;
@@ -151,7 +151,7 @@ impl Validator {
     }
 }
 
-pub fn of_file(path: &Path) -> Option<&'static Validator> {
+pub fn for_file(path: &Path) -> Option<&'static Validator> {
     ALL.iter().find(|validator| validator.covers(path))
 }
 
@@ -159,17 +159,17 @@ pub fn of_file(path: &Path) -> Option<&'static Validator> {
 pub fn is_validated(resource: &Resource) -> bool {
     matches!(resource, Resource::Openings { .. })
         || kubeadm_input(resource).is_some()
-        || resource.files().iter().any(|path| of_file(path).is_some())
+        || resource.files().iter().any(|path| for_file(path).is_some())
 }
 
 /// The validator whose [`Validator::reloads`] is this unit.
-pub fn of_unit(unit: &str) -> Option<&'static Validator> {
+pub fn for_unit(unit: &str) -> Option<&'static Validator> {
     ALL.iter().find(|validator| validator.reloads == Some(unit))
 }
 
 /// The control plane that a resource configures, if its release has `kubeadm config validate`. Older releases check the
 /// configuration when they render the manifests, which also happens before those replace the working ones.
-pub fn kubeadm_input(resource: &Resource) -> Option<&Master> {
+pub fn kubeadm_input(resource: &Resource) -> Option<&ControlPlaneNode> {
     let Resource::Kubernetes(Work::Master { master, .. } | Work::Join { master }) = resource else { return None };
     if has_config_validate(&master.version) { Some(master) } else { None }
 }
@@ -197,7 +197,7 @@ mod tests {
         let (facts, mut written) = (wire::Facts::default(), Vec::new());
         for cluster in examples.map(|text| model::parse(text).unwrap()) {
             for host in &cluster.hosts {
-                let at = crate::At { cluster: &cluster, host, facts: &facts };
+                let at = crate::HostFacts { cluster: &cluster, host, facts: &facts };
                 written.extend(crate::on(&cluster, host).flat_map(|c| c.desired(at)).flat_map(|r| r.files()));
             }
         }
@@ -217,7 +217,7 @@ mod tests {
     #[test]
     fn a_drop_in_is_checked_with_its_unit() {
         for path in ["/etc/systemd/system/a.service", "/etc/systemd/system/a.service.d/b.conf"].map(Path::new) {
-            assert_eq!(of_file(path).unwrap().command_for(path).last().unwrap(), "a.service");
+            assert_eq!(for_file(path).unwrap().command_for(path).last().unwrap(), "a.service");
         }
     }
 }

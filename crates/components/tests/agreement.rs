@@ -19,7 +19,7 @@ fn agreement_summary(component: &str, file: &str, facts: [Facts; 3]) -> String {
             Resource::ServiceUser { id, .. } => id.uid.to_string(),
             _ => return None,
         };
-        Some(value + &"!".repeat(resource.touches().len()))
+        Some(value + &"!".repeat(resource.triggers().len()))
     });
     let notes = agreement.warnings.iter().chain(agreement.refusals.iter().map(|(_, note)| note));
     let mut codes: Vec<_> = notes.map(|note| note.code.clone()).collect();

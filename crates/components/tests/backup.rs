@@ -2,7 +2,7 @@
 
 use crate::common;
 
-use components::At;
+use components::HostFacts;
 use model::{Cluster, Preset};
 use wire::Resource;
 
@@ -22,7 +22,7 @@ fn files(cluster: &Cluster, component: &str, host: usize) -> String {
         Resource::File { path, content, .. } => format!("{}\n{content}", path.display()),
         other => other.key(),
     };
-    let desired = components::by_id(component).unwrap().desired(At { cluster, host, facts: &facts });
+    let desired = components::by_id(component).unwrap().desired(HostFacts { cluster, host, facts: &facts });
     desired.into_iter().map(of).collect::<Vec<_>>().join("\n")
 }
 
@@ -96,7 +96,7 @@ fn backups_enable_binary_logs_with_stable_gtid_domains() {
         galera.queries(&with, host).into_iter().find(|query| matches!(query, wire::FactQuery::File(_))).unwrap();
     let text = wire::Fact::File(Some("wsrep_gtid_domain_id = 100\ngtid_domain_id = 102\n".to_owned()));
     let facts = wire::Facts { answers: [(present.key(), text)].into(), ..wire::Facts::default() };
-    let desired = galera.desired(components::At { cluster: &with, host, facts: &facts });
+    let desired = galera.desired(components::HostFacts { cluster: &with, host, facts: &facts });
     assert!(format!("{desired:?}").contains("\\ngtid_domain_id = 102\\n"));
     assert!(!files(&common::cluster(Preset::ThreeNode), "galera", 0).contains("log_bin"));
 }
@@ -136,7 +136,8 @@ fn removing_all_settings_empties_their_file() {
         let host = &cluster.hosts[0];
         let mut facts = common::facts(host);
         facts.owned.extend(owned.iter().map(|o| (*o).to_owned()));
-        let desired = components::by_id("galera").unwrap().desired(At { cluster: &cluster, host, facts: &facts });
+        let desired =
+            components::by_id("galera").unwrap().desired(HostFacts { cluster: &cluster, host, facts: &facts });
         desired.into_iter().find_map(|r| match r {
             Resource::ServerSettings { content, .. } => Some(content.split_once("[mariadbd]\n").unwrap().1.to_owned()),
             _ => None,

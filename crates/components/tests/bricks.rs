@@ -1,6 +1,6 @@
 //! Which directories are served as GlusterFS bricks, and which cluster file changes a volume allows.
 
-use components::{At, ClusterFacts, Component, Start};
+use components::{ClusterFacts, Component, HostFacts, Start};
 use model::{Cluster, HostName};
 use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts};
 use wire::{Fact, Facts, Resource};
@@ -175,8 +175,8 @@ fn a_host_that_is_renamed_in_the_file_keeps_its_brick() {
 #[test]
 fn the_watcher_restarts_when_it_learns_the_addresses_of_its_peers() {
     let cluster = cluster("", "");
-    let desired = bricks().desired(At { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
+    let desired = bricks().desired(HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
     let file = desired.iter().find(|resource| resource.key().ends_with(wire::storage::WATCH)).unwrap();
-    let units: Vec<_> = file.touches().iter().map(|touch| touch.unit.clone()).collect();
+    let units: Vec<_> = file.triggers().iter().map(|touch| touch.unit.clone()).collect();
     assert_eq!(units, [wire::storage::BRICK_WATCH_UNIT]);
 }

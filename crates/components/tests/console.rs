@@ -2,7 +2,7 @@
 
 use crate::common;
 
-use components::{At, Caller, Port};
+use components::{Caller, HostFacts, Port};
 use model::Cluster;
 use wire::Resource;
 
@@ -61,7 +61,7 @@ fn it_fits_every_example_and_changes_no_capability_or_virtual_ip() {
         let vip = components::by_id(components::VIP).unwrap();
         for host in vip.hosts(&before) {
             let facts = common::facts(host);
-            let [old, new] = [&before, &after].map(|cluster| vip.desired(At { cluster, host, facts: &facts }));
+            let [old, new] = [&before, &after].map(|cluster| vip.desired(HostFacts { cluster, host, facts: &facts }));
             assert_eq!(old, new, "{name}");
         }
     }
@@ -75,7 +75,7 @@ fn its_only_credentials_are_its_password_and_a_server_certificate() {
     assert_eq!(console.ports(&cluster, host), [Port::Tcp(9350, Caller::Clients)]);
     assert!(console.monitoring().agent_probes(&cluster, host).iter().all(|(check, _)| check.is_none()));
     let mut credentials = Vec::new();
-    for resource in console.desired(At { cluster: &cluster, host, facts: &common::facts(host) }) {
+    for resource in console.desired(HostFacts { cluster: &cluster, host, facts: &common::facts(host) }) {
         match resource {
             Resource::Certificate(certificate) => {
                 assert!(certificate.serves_only);
@@ -97,7 +97,7 @@ const TLS: &str = "{ tls: { certificateFile: site.pem, keyFile: site.key } }";
 fn the_key_of_a_site_certificate_is_readable_only_by_the_console() {
     let (cluster, console) = (with("three-node", TLS).unwrap(), components::by_id("console").unwrap());
     let host = &cluster.hosts[0];
-    let resources = console.desired(At { cluster: &cluster, host, facts: &common::facts(host) });
+    let resources = console.desired(HostFacts { cluster: &cluster, host, facts: &common::facts(host) });
     let files = resources.iter().filter_map(|resource| match resource {
         Resource::SecretFile { secret, group, mode, touches, .. } if secret.starts_with("tls/") => {
             Some((secret.as_str(), group.as_str(), *mode, touches.len()))

@@ -6,7 +6,7 @@ use components::ClusterFacts;
 use model::{Cluster, HostName};
 use serde_json::{Value, json};
 use wire::encryption::{EncryptionFacts, WriteKey};
-use wire::kubernetes::{ApiFacts, Master, NodeFacts, Work};
+use wire::kubernetes::{ApiFacts, ControlPlaneNode, NodeFacts, Work};
 use wire::{Fact, FactQuery, Facts, Resource};
 
 const EXAMPLE: &str = include_str!("../../../examples/kubernetes.yaml");
@@ -32,14 +32,14 @@ fn work(component: &str, cluster: &Cluster, nodes: &[Option<NodeFacts>]) -> Vec<
         .collect()
 }
 
-fn master(cluster: &Cluster, index: usize) -> Master {
+fn master(cluster: &Cluster, index: usize) -> ControlPlaneNode {
     let nodes: Vec<_> = (0..3).map(|n| (n == index).then(NodeFacts::default)).collect();
     let Some((_, Work::Master { master, write_key, .. })) = work("kubernetes", cluster, &nodes).pop() else { panic!() };
     assert_eq!(write_key, WriteKey::Current, "a new cluster is encrypted from its first start");
     master
 }
 
-fn flags(master: &Master, component: &str) -> BTreeMap<String, String> {
+fn flags(master: &ControlPlaneNode, component: &str) -> BTreeMap<String, String> {
     let document: Value = serde_saphyr::from_str(master.kubeadm.split("\n---\n").next().unwrap()).unwrap();
     let pair = |arg: &Value| ["name", "value"].map(|key| arg[key].as_str().unwrap().to_owned()).into();
     match &document[component]["extraArgs"] {

@@ -311,7 +311,7 @@ fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
         Start::Refused(note) => Some(format!("{host} {}", note.code)),
         _ => None,
     };
-    (membership.starts.iter().filter_map(refused).collect::<Vec<_>>().join(", "), membership.strangers)
+    (membership.starts.iter().filter_map(refused).collect::<Vec<_>>().join(", "), membership.unknown_members)
 }
 
 #[test]
@@ -400,7 +400,7 @@ fn new_members_join_one_after_another_and_then_vote() {
         learner: true,
     };
     let in_the_way = joining(|h| (h.name.as_str() == "node1").then(|| strange.clone()), &[]);
-    assert!(in_the_way.strangers.is_empty());
+    assert!(in_the_way.unknown_members.is_empty());
     assert!(in_the_way.then.values().flatten().any(|act| act.key() == "etcdLeave:"));
     // The data of a previously removed member is useless.
     assert_eq!(start_actions(&joining(|_| None, &["node4"]), "node4"), (true, votes("node4")));

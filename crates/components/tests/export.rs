@@ -1,8 +1,8 @@
 //! Which external NFS servers are accepted, and how hosts are configured for them.
 
-use components::{At, ClusterFacts, Component, Start};
+use components::{ClusterFacts, Component, HostFacts, Start};
 use model::Cluster;
-use wire::storage::nfs::{Examined, Found, Locks};
+use wire::storage::nfs::{ExportCheckResult, ExportFacts, Locks};
 use wire::{Disk, Fact, FactQuery, Facts, Note, Resource};
 
 const FILE: &str = "
@@ -22,16 +22,16 @@ fn mounts() -> &'static dyn Component {
     components::by_id(components::MOUNT).unwrap()
 }
 
-fn healthy_export() -> Found {
+fn healthy_export() -> ExportFacts {
     let disk = Disk { size: 100 << 30, free: 50 << 30, ..Disk::default() };
-    Found { version: "4.1".to_owned(), root_stays: true, locks: Locks::Exclusive, disk, round_trip_us: 400 }
+    ExportFacts { version: "4.1".to_owned(), root_stays: true, locks: Locks::Exclusive, disk, round_trip_us: 400 }
 }
 
 /// The findings other than `export-mounts`, and whether the host is refused.
-fn findings_summary(cluster: &Cluster, examined: Option<Examined>) -> (String, bool) {
+fn findings_summary(cluster: &Cluster, examined: Option<ExportCheckResult>) -> (String, bool) {
     let host = &cluster.hosts[0];
     let facts = Facts { answers: [("export".to_owned(), Fact::Export(examined))].into(), ..Facts::default() };
-    let findings = mounts().preflight().host_findings(At { cluster, host, facts: &facts }).into_iter();
+    let findings = mounts().preflight().host_findings(HostFacts { cluster, host, facts: &facts }).into_iter();
     let words: Vec<_> = findings
         .filter(|f| f.note.code != "export-mounts")
         .map(|f| format!("{:?} {}", f.severity, f.note.code))
@@ -47,17 +47,17 @@ fn data_loss_risks_are_errors_and_other_problems_are_warnings() {
     let tight = Disk { size: 100 << 30, free: 1 << 30, ..Disk::default() };
     for (found, words, refused) in [
         (healthy_export(), "Info export-locks", false),
-        (Found { root_stays: false, ..healthy_export() }, "Warning export-squashes, Info export-locks", false),
-        (Found { locks: Locks::Doubled, ..healthy_export() }, "Error export-locks-doubled", true),
-        (Found { locks: Locks::Refused(String::new()), ..healthy_export() }, "Error export-no-locks", true),
-        (Found { locks: Locks::Granted, ..healthy_export() }, "Info export-locks-alone", false),
-        (Found { locks: Locks::Untried, ..healthy_export() }, "Warning export-locks-untried", false),
+        (ExportFacts { root_stays: false, ..healthy_export() }, "Warning export-squashes, Info export-locks", false),
+        (ExportFacts { locks: Locks::Doubled, ..healthy_export() }, "Error export-locks-doubled", true),
+        (ExportFacts { locks: Locks::Refused(String::new()), ..healthy_export() }, "Error export-no-locks", true),
+        (ExportFacts { locks: Locks::Granted, ..healthy_export() }, "Info export-locks-alone", false),
+        (ExportFacts { locks: Locks::Untried, ..healthy_export() }, "Warning export-locks-untried", false),
         (
-            Found { disk: tight, round_trip_us: 9000, ..healthy_export() },
+            ExportFacts { disk: tight, round_trip_us: 9000, ..healthy_export() },
             "Info export-locks, Warning export-filling, Warning export-far",
             false,
         ),
-        (Found { disk: Disk::default(), ..healthy_export() }, "Info export-locks", false),
+        (ExportFacts { disk: Disk::default(), ..healthy_export() }, "Info export-locks", false),
     ] {
         assert_eq!(findings_summary(&cluster, Some(Ok(found))), (words.to_owned(), refused));
     }
@@ -72,7 +72,7 @@ fn data_loss_risks_are_errors_and_other_problems_are_warnings() {
     );
     let rainbond = include_str!("../../../examples/rainbond-5.17-external.yaml");
     let rainbond = model::parse(&rainbond.replace("nas.example.com", "nas.example.com, export: /")).unwrap();
-    assert!(findings_summary(&rainbond, Some(Ok(Found { root_stays: false, ..healthy_export() }))).1, "R517-7");
+    assert!(findings_summary(&rainbond, Some(Ok(ExportFacts { root_stays: false, ..healthy_export() }))).1, "R517-7");
 }
 
 #[test]
@@ -91,7 +91,8 @@ fn the_first_two_hosts_test_each_others_locks() {
 fn only_version_3_needs_a_package_and_statd() {
     let needs = |file: &str| {
         let cluster = model::parse(file).unwrap();
-        let desired = mounts().desired(At { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
+        let desired =
+            mounts().desired(HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
         (desired.contains(&Resource::package("nfs-common")), format!("{desired:?}").contains("Wants=rpc-statd.service"))
     };
     assert_eq!((needs(FILE), needs(&FILE.replace("/data", "/data, version: 3"))), ((false, false), (true, true)));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, ClusterFacts, Start};
+use components::{ClusterFacts, HostFacts, Start};
 use model::HostName;
 use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
 use wire::{Fact, FactQuery, Facts, Resource};
@@ -71,8 +71,10 @@ fn all_mounts_stop_before_any_restarts() {
                 }
                 _ => None,
             };
-            let sets =
-                mounts.desired(At { cluster, host, facts: facts.get(&host.name)? }).into_iter().find_map(sets)?;
+            let sets = mounts
+                .desired(HostFacts { cluster, host, facts: facts.get(&host.name)? })
+                .into_iter()
+                .find_map(sets)?;
             let start = match starts.get(&host.name) {
                 None => "-",
                 Some(Start::Clear(acts)) if *acts == [Resource::Growth(Growth::Hold)] => "hold",

@@ -496,7 +496,7 @@ fn no_example_has_a_path_a_unit_or_an_address_of_its_platform() {
             .flat_map(|(_, vip)| [format!("{}/", vip.address), format!("virtual_router_id {}\n", vip.vrid)])
             .collect();
         for host in &cluster.hosts {
-            let at = components::At { cluster: &cluster, host, facts: &Facts::default() };
+            let at = components::HostFacts { cluster: &cluster, host, facts: &Facts::default() };
             for resource in components::on(&cluster, host).flat_map(|component| component.desired(at)) {
                 let key = resource.key();
                 let path = key.split_once(":/").map_or(key.clone(), |(_, path)| format!("/{path}"));

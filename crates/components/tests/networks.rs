@@ -1,7 +1,7 @@
 //! Virtual IPs on a service network: what the hosts are configured with, and what is refused.
 
 use crate::common::facts;
-use components::{At, ClusterFacts, Start};
+use components::{ClusterFacts, HostFacts, Start};
 use model::{Cluster, Preset};
 use wire::{Resource, Traffic};
 
@@ -13,7 +13,8 @@ fn cluster(replacements: &[(&str, &str)]) -> Cluster {
 /// The content of a file on the first host.
 fn file(cluster: &Cluster, wanted: &str) -> String {
     let (host, facts) = (&cluster.hosts[0], &facts(&cluster.hosts[0]));
-    let mut all = components::on(cluster, host).flat_map(|component| component.desired(At { cluster, host, facts }));
+    let mut all =
+        components::on(cluster, host).flat_map(|component| component.desired(HostFacts { cluster, host, facts }));
     let content = |resource| match resource {
         Resource::File { path, content, .. } if path.ends_with(wanted) => Some(content),
         _ => None,
@@ -49,7 +50,7 @@ fn the_service_network_gets_no_cluster_port_and_no_brick_access() {
     let storage = ("  database:\n", "  storage: { glusterfs: { tls: false } }\n  database:\n");
     let cluster = cluster(&[("gateway, database]", "gateway, database, storage]"), storage]);
     let peer = "10.88.1.12".parse().unwrap();
-    let openings = components::openings(&cluster, &cluster.hosts[0]).into_iter();
+    let openings = components::firewall_rules(&cluster, &cluster.hosts[0]).into_iter();
     let admitted: Vec<_> =
         openings.filter(|opening| opening.from.contains(&peer)).map(|opening| opening.what).collect();
     assert_eq!(admitted, [Traffic::Vrrp, Traffic::Tcp([wire::AGENT_PORT].into())]);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, ClusterFacts, Component, Start};
+use components::{ClusterFacts, Component, HostFacts, Start};
 use model::{Cluster, HostName};
 use wire::engines::{Image, Packaged};
 use wire::storage::MOUNT_UNIT;
@@ -31,7 +31,7 @@ fn server() -> &'static dyn Component {
 }
 
 fn desired(component: &str, cluster: &Cluster, host: &str) -> Vec<Resource> {
-    let at = At { cluster, host: cluster.host(&host.into()).unwrap(), facts: &Facts::default() };
+    let at = HostFacts { cluster, host: cluster.host(&host.into()).unwrap(), facts: &Facts::default() };
     components::by_id(component).unwrap().desired(at)
 }
 
@@ -61,7 +61,7 @@ fn only_hosts_with_a_mount_and_platform_nodes_are_clients() {
 #[test]
 fn the_firewall_opens_the_port_only_to_cluster_hosts() {
     let cluster = cluster(&[]);
-    let openings = components::openings(&cluster, &cluster.hosts[1]);
+    let openings = components::firewall_rules(&cluster, &cluster.hosts[1]);
     let nfs = openings.iter().find(|it| matches!(&it.what, Traffic::Tcp(ports) if ports.contains(&2049))).unwrap();
     assert!(nfs.from.contains(&cluster.hosts[2].address), "{nfs:?}");
 }
@@ -79,7 +79,7 @@ fn clients_mount_the_server_and_its_own_host_unmounts_first() {
 #[test]
 fn the_server_comes_from_an_image_only_if_that_has_it() {
     let cluster = cluster(&[]);
-    let at = At { cluster: &cluster, host: &cluster.hosts[1], facts: &Facts::default() };
+    let at = HostFacts { cluster: &cluster, host: &cluster.hosts[1], facts: &Facts::default() };
     let with = Image { packages: [("nfs-ganesha-vfs".to_owned(), Packaged::default())].into(), ..Image::default() };
     for (image, is_from_image) in [(with, true), (Image::default(), false)] {
         let resources = components::installed::desired(server(), at, &image);

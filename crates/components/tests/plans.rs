@@ -2,7 +2,7 @@
 
 use crate::common;
 
-use components::{At, Capability, Deployable, Order};
+use components::{Capability, Deployable, HostFacts, Order};
 use model::Cluster;
 use wire::Resource;
 
@@ -28,7 +28,7 @@ fn resources(cluster: &Cluster) -> Vec<(&'static str, Resource)> {
     for host in &cluster.hosts {
         let facts = common::facts(host);
         for component in components::all().iter().filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name)) {
-            let desired = component.desired(At { cluster, host, facts: &facts });
+            let desired = component.desired(HostFacts { cluster, host, facts: &facts });
             found.extend(desired.into_iter().map(|r| (component.id(), r)));
         }
     }
@@ -122,7 +122,7 @@ fn every_leaf_names_a_component_on_its_host() {
         let cluster = parse(text);
         for (capability, rule) in components::capabilities(&cluster) {
             for (leaf, host) in rule.leaves() {
-                let component = components::of_leaf(leaf).unwrap_or_else(|| panic!("{leaf}"));
+                let component = components::by_leaf(leaf).unwrap_or_else(|| panic!("{leaf}"));
                 let runs = component.hosts(&cluster).iter().any(|h| h.name == *host);
                 assert!(runs, "{}: {leaf} does not run on {host}", capability.id());
             }

@@ -6,9 +6,9 @@ use std::fmt::Write;
 use std::path::Path;
 
 use crate::common::{cluster, facts};
-use components::At;
+use components::HostFacts;
 use model::{Cluster, Host, Preset};
-use wire::{Resource, Touch};
+use wire::{Resource, UnitTrigger};
 
 /// A host's desired state, in the order of the components.
 fn desired(cluster: &Cluster, host: &Host) -> Vec<(&'static str, Resource)> {
@@ -16,7 +16,7 @@ fn desired(cluster: &Cluster, host: &Host) -> Vec<(&'static str, Resource)> {
     components::all()
         .iter()
         .filter(|c| c.hosts(cluster).iter().any(|h| h.name == host.name))
-        .flat_map(|c| c.desired(At { cluster, host, facts: &facts }).into_iter().map(|r| (c.id(), r)))
+        .flat_map(|c| c.desired(HostFacts { cluster, host, facts: &facts }).into_iter().map(|r| (c.id(), r)))
         .collect()
 }
 
@@ -82,8 +82,8 @@ fn line(resource: &Resource) -> String {
         Resource::Sysctl { value, .. } => format!(" = {value}"),
         _ => String::new(),
     };
-    let touch = |t: &Touch| format!(" {:?} {}", t.effect, t.unit).to_lowercase();
-    let touches: String = resource.touches().iter().map(touch).collect();
+    let touch = |t: &UnitTrigger| format!(" {:?} {}", t.effect, t.unit).to_lowercase();
+    let touches: String = resource.triggers().iter().map(touch).collect();
     let arrow = if touches.is_empty() { "" } else { " ->" };
     format!("{}{attributes}{arrow}{touches}", resource.key())
 }
@@ -389,7 +389,7 @@ fn bricks_and_mounts() {
 fn directors_open_the_connection_sync_port() {
     let cluster = model::parse(include_str!("../../../examples/rancher-1.6.yaml")).unwrap();
     let syncs = |host: &&Host| {
-        components::openings(&cluster, host).iter().any(|it| it.what == wire::Traffic::Udp([8848].into()))
+        components::firewall_rules(&cluster, host).iter().any(|it| it.what == wire::Traffic::Udp([8848].into()))
     };
     assert_eq!(cluster.hosts.iter().filter(syncs).map(|host| host.name.as_str()).collect::<Vec<_>>(), ["lvs1", "lvs2"]);
 }

@@ -1,6 +1,6 @@
 //! Services with uploaded files, gRPC routes and TLS to their servers.
 
-use components::{At, uploads};
+use components::{HostFacts, uploads};
 use model::{Cluster, Listing, SourceContents, SourceEntry};
 use serde_json::{Value, json};
 use wire::upload::{Entry, Upload};
@@ -20,7 +20,7 @@ spec:
 }
 
 fn desired(component: &str, cluster: &Cluster, facts: &Facts) -> Vec<Resource> {
-    components::by_id(component).unwrap().desired(At { cluster, host: &cluster.hosts[0], facts })
+    components::by_id(component).unwrap().desired(HostFacts { cluster, host: &cluster.hosts[0], facts })
 }
 
 /// Names that end in a slash are directories, and `run` is executable.

@@ -1,6 +1,6 @@
 //! Singleton services: their dependencies, the refusals that prevent a second instance, and the export's clients.
 
-use components::{At, Capability, ClusterFacts, Component, Losses, Start};
+use components::{Capability, ClusterFacts, Component, HostFacts, Losses, Start};
 use model::{Cluster, HostName};
 use serde_json::{Value, json};
 use wire::{Fact, FactQuery, Facts, Resource, UnitFacts};
@@ -48,13 +48,13 @@ fn a_singleton_is_refused_if_an_unfenced_server_may_run() {
             services().membership().plan(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None }).starts;
         matches!(&starts[&HostName::from("b")], Start::Refused(note) if note.code == "once-runs-already")
     };
-    assert_eq!((refused(&[]), refused(&[wire::singleton::keeper("web")])), (true, false));
+    assert_eq!((refused(&[]), refused(&[wire::singleton::lease_controller_unit("web")])), (true, false));
 }
 
 #[test]
 fn the_export_is_for_the_hosts_that_run_containers() {
     let clients = |cluster: &Cluster| {
-        let resources = services().desired(At { cluster, host: &cluster.hosts[0], facts: &Facts::default() });
+        let resources = services().desired(HostFacts { cluster, host: &cluster.hosts[0], facts: &Facts::default() });
         let line = |resource: &Resource| match resource {
             Resource::File { content, .. } => Some(content.split_once("Clients = ")?.1.split_once(';')?.0.to_owned()),
             _ => None,

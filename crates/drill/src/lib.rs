@@ -9,10 +9,12 @@ mod trial;
 mod verdict;
 
 pub use lab::{CancelUndo, Lab, LabFault};
-pub use prediction::{Expected, Holders, Holding, Prediction, Promise, Reads};
+pub use prediction::{CapabilityPrediction, Expected, Holders, Holding, Prediction, Reads};
 pub use report::{Gaps, NotTested, Outcome, Report, Settings, Span, Timeline, TrialReport};
 pub use soak::soak;
-pub use trial::{AllowedMethods, EXERCISED, InjectionMethod, ParseFaultError, Partition, Strike, Trial, parse, trials};
+pub use trial::{
+    AllowedMethods, EXERCISED, HostFault, InjectionMethod, ParseFaultError, Partition, Trial, parse, trials,
+};
 pub use verdict::{
     CapabilityObservation, DataObservation, Difference, HolderObservation, Observation, Observed, differences,
     matches_prediction,

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
-use components::{Capability, Held, Losses, Rule};
+use components::{AffectedAddress, Capability, Losses, Rule};
 use model::{Cluster, Host, HostName, Service};
 use serde::{Deserialize, Serialize};
 use survival::{Loss, Lost};
@@ -16,7 +16,7 @@ use crate::trial::{EXERCISED, Trial};
 #[serde(rename_all = "camelCase")]
 pub struct Prediction {
     pub trial: Trial,
-    pub capabilities: Vec<Promise>,
+    pub capabilities: Vec<CapabilityPrediction>,
     pub holders: Holders,
     #[serde(default)]
     pub reads: Reads,
@@ -28,7 +28,7 @@ pub struct Prediction {
 /// The expected state of a capability during the fault, after failovers have finished.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Promise {
+pub struct CapabilityPrediction {
     pub capability: Capability,
     pub expected: Expected,
 }
@@ -39,7 +39,7 @@ pub enum Expected {
     Serves,
     Lost,
     /// Lost only if one of the addresses is on one of the listed hosts when the fault is injected.
-    LostIfHeld(Vec<Held>),
+    LostIfHeld(Vec<AffectedAddress>),
     /// Either outcome is valid. It depends on the hosts' roles at that time, which the rules do not determine.
     Open,
 }
@@ -106,7 +106,7 @@ impl Prediction {
                     || (*c == Capability::Control && crate::workload::api(cluster).is_some())
                     || used.is_some_and(|service| service.capability == *c)
             })
-            .map(|(capability, rule)| Promise {
+            .map(|(capability, rule)| CapabilityPrediction {
                 capability: *capability,
                 expected: with_services(
                     cluster,
@@ -141,7 +141,7 @@ impl Prediction {
     /// replaced while it makes progress.
     fn of_partial_fault(mut self, cluster: &Cluster, rules: &[(Capability, Rule)]) -> Self {
         let lost = Lost::new(cluster, &self.trial.losses);
-        for Promise { capability, expected } in &mut self.capabilities {
+        for CapabilityPrediction { capability, expected } in &mut self.capabilities {
             let mut leaves = rules.iter().filter(|(of, _)| of == capability).flat_map(|(_, rule)| rule.leaves());
             if *expected != Expected::Serves {
                 *expected = Expected::Open;
@@ -157,12 +157,12 @@ impl Prediction {
     pub fn narrow(&mut self, cluster: &Cluster, has_role: impl Fn(&HostName, &str) -> bool) {
         let is_standby = |loss: &Loss| {
             let Loss::Component { component, host } = loss else { return false };
-            let rules = components::of_leaf(component).map_or(vec![], |it| it.failure_model().rules(cluster));
+            let rules = components::by_leaf(component).map_or(vec![], |it| it.failure_model().rules(cluster));
             let is_database = rules.iter().any(|(capability, _)| *capability == Capability::Database);
             !has_role(host, if is_database { "writer" } else { component })
         };
         // A second fault could move a role to the degraded member.
-        if matches!((&self.trial.strikes[..], &self.trial.losses[..]), ([_], [loss]) if is_standby(loss)) {
+        if matches!((&self.trial.faults[..], &self.trial.losses[..]), ([_], [loss]) if is_standby(loss)) {
             for promise in self.capabilities.iter_mut().filter(|it| self.serve_if_standby.contains(&it.capability)) {
                 promise.expected = Expected::Serves;
             }
@@ -269,7 +269,7 @@ fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Tria
             return Expected::Open;
         }
     }
-    let captured: Vec<Held> = trial
+    let captured: Vec<AffectedAddress> = trial
         .inbound_blocked()
         .flat_map(|host| components::held_with_inbound_blocked(cluster, host))
         .filter(|(c, _)| *c == capability)
@@ -279,7 +279,7 @@ fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Tria
         return Expected::Serves;
     }
     // With a second simultaneous fault, the holder before the faults does not predict the holder after them.
-    let more = trial.strikes.len() > 1 || trial.partition.is_some();
+    let more = trial.faults.len() > 1 || trial.partition.is_some();
     if more { Expected::Open } else { Expected::LostIfHeld(captured) }
 }
 

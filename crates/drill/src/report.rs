@@ -36,10 +36,10 @@ pub struct Settings {
     pub hold_ms: u64,
     /// The length of the evaluation window at the end of the fault, in milliseconds.
     #[serde(rename = "judgedMs")]
-    pub judged_ms: u64,
+    pub window_ms: u64,
     /// The recovery timeout, in milliseconds.
     #[serde(rename = "patienceMs")]
-    pub patience_ms: u64,
+    pub recovery_timeout_ms: u64,
     /// Milliseconds after which a host undoes its fault by itself.
     pub undo_after_ms: u64,
 }
@@ -59,7 +59,7 @@ pub struct TrialReport {
 impl TrialReport {
     /// Whether the capability should have served, given the observed address holders. `Some(None)` if either outcome is
     /// valid, and `None` if there is no prediction for it.
-    pub fn promised(&self, capability: Capability) -> Option<Option<bool>> {
+    pub fn expected_to_serve(&self, capability: Capability) -> Option<Option<bool>> {
         let promise = self.prediction.capabilities.iter().find(|p| p.capability == capability)?;
         let holding = self.observation.as_ref().map(|o| o.holders.at_fault.clone()).unwrap_or_default();
         Some(promise.expected.serves(&holding))
@@ -132,7 +132,7 @@ impl Report {
         for trial in &self.trials {
             let Some(observation) = &trial.observation else { continue };
             for seen in &observation.capabilities {
-                let promised = trial.promised(seen.capability) == Some(Some(true));
+                let promised = trial.expected_to_serve(seen.capability) == Some(Some(true));
                 if promised && seen.observed != crate::verdict::Observed::NotAsked {
                     found.entry(seen.capability).or_default().push(seen.gap_ms.unwrap_or(0.0));
                 }

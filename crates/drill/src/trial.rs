@@ -10,7 +10,7 @@ use wire::fault::{Cut, Direction, Impairment};
 /// One fault on one host.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Strike {
+pub struct HostFault {
     pub host: HostName,
     pub how: InjectionMethod,
 }
@@ -34,7 +34,7 @@ pub struct Trial {
     /// In `--fault` syntax.
     pub name: String,
     #[serde(rename = "strikes")]
-    pub strikes: Vec<Strike>,
+    pub faults: Vec<HostFault>,
     /// The basic events that occur. There is none for a fault that the host's service manager repairs immediately.
     pub losses: Vec<Loss>,
     #[serde(default)]
@@ -69,7 +69,7 @@ impl Trial {
         let names: Vec<_> = cluster.hosts.iter().map(|h| &h.name).filter(|h| hosts.contains(h)).collect();
         Self {
             name: names.iter().map(|h| format!("{verb} host {h}")).collect::<Vec<_>>().join(" + "),
-            strikes: names.iter().map(|h| Strike { host: (*h).clone(), how: how() }).collect(),
+            faults: names.iter().map(|h| HostFault { host: (*h).clone(), how: how() }).collect(),
             losses: names.iter().map(|h| Loss::Host((*h).clone())).collect(),
             partition: None,
         }
@@ -86,7 +86,7 @@ impl Trial {
         let loss = Loss::Component { component: component.to_owned(), host: host.name.clone() };
         Self {
             name: format!("{verb} {component} {}", host.name),
-            strikes: vec![Strike { host: host.name.clone(), how: InjectionMethod::Fault(fault) }],
+            faults: vec![HostFault { host: host.name.clone(), how: InjectionMethod::Fault(fault) }],
             losses: if momentary { vec![] } else { vec![loss] },
             partition: None,
         }
@@ -95,7 +95,7 @@ impl Trial {
     /// Combines two trials into simultaneous faults.
     fn and(mut self, other: Self) -> Self {
         self.name = format!("{} + {}", self.name, other.name);
-        self.strikes.extend(other.strikes);
+        self.faults.extend(other.faults);
         self.losses.extend(other.losses);
         self.partition = self.partition.or(other.partition);
         self
@@ -105,28 +105,28 @@ impl Trial {
     pub fn degrades_member(&self) -> bool {
         let degrades =
             |fault: &Fault| matches!(fault, Fault::Stall { .. } | Fault::ExhaustInodes { .. } | Fault::ReadLock);
-        self.strikes.iter().any(|strike| matches!(&strike.how, InjectionMethod::Fault(fault) if degrades(fault)))
+        self.faults.iter().any(|strike| matches!(&strike.how, InjectionMethod::Fault(fault) if degrades(fault)))
     }
 
     /// Whether any of its losses is partial. These take longer to detect, and need not cause an outage.
     pub fn is_partial(&self) -> bool {
         self.degrades_member()
-            || self.strikes.iter().any(|s| matches!(s.how, InjectionMethod::Fault(Fault::Impair { .. })))
+            || self.faults.iter().any(|s| matches!(s.how, InjectionMethod::Fault(Fault::Impair { .. })))
     }
 
     /// The hosts that can send packets but receive none.
     pub fn inbound_blocked(&self) -> impl Iterator<Item = &HostName> {
-        let inbound_blocked = |s: &&Strike| match &s.how {
+        let inbound_blocked = |s: &&HostFault| match &s.how {
             InjectionMethod::Fault(Fault::Cut(cut)) => cut.direction == Direction::In && cut.from.is_empty(),
             _ => false,
         };
-        self.strikes.iter().filter(inbound_blocked).map(|s| &s.host)
+        self.faults.iter().filter(inbound_blocked).map(|s| &s.host)
     }
 
     /// The hosts, or units on them, that are paused or isolated and later resume with stale state.
     pub fn resuming_with_stale_state(&self) -> impl Iterator<Item = (&HostName, Option<&str>)> {
         let sides = self.partition.iter().flat_map(|p| p.near.iter().chain(&p.far));
-        let struck = self.strikes.iter().filter_map(|s| match &s.how {
+        let struck = self.faults.iter().filter_map(|s| match &s.how {
             InjectionMethod::Pause | InjectionMethod::Fault(Fault::Cut(_) | Fault::Impair { .. } | Fault::ReadLock) => {
                 Some((&s.host, None))
             }
@@ -141,13 +141,13 @@ impl Trial {
     /// Whether a host may keep a virtual IP while it is isolated or paused.
     pub fn may_duplicate_vip(&self) -> bool {
         let holds = |unit: &str| unit.trim_end_matches(".service") == components::VIP_UNIT.trim_end_matches(".service");
-        let silent = |s: &Strike| match &s.how {
+        let silent = |s: &HostFault| match &s.how {
             InjectionMethod::Pause
             | InjectionMethod::Fault(Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. }) => true,
             InjectionMethod::Fault(Fault::Freeze { unit }) => holds(unit),
             _ => false,
         };
-        self.partition.is_some() || self.strikes.iter().any(silent)
+        self.partition.is_some() || self.faults.iter().any(silent)
     }
 }
 
@@ -232,8 +232,8 @@ pub fn parse(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<T
     let total = |how: &InjectionMethod| {
         matches!(how, InjectionMethod::Kill | InjectionMethod::Pause | InjectionMethod::Fault(Fault::Reset))
     };
-    for (place, one) in trial.strikes.iter().enumerate() {
-        let mut others = trial.strikes[..place].iter().filter(|s| s.host == one.host);
+    for (place, one) in trial.faults.iter().enumerate() {
+        let mut others = trial.faults[..place].iter().filter(|s| s.host == one.host);
         if others.any(|other| other == one || total(&one.how) || total(&other.how)) {
             return Err(ParseFaultError::Twice(one.host.to_string()));
         }
@@ -301,7 +301,7 @@ fn parse_one(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<T
 fn whole_host(name: &str, host: &Host, how: InjectionMethod) -> Trial {
     Trial {
         name: name.to_owned(),
-        strikes: vec![Strike { host: host.name.clone(), how }],
+        faults: vec![HostFault { host: host.name.clone(), how }],
         losses: vec![Loss::Host(host.name.clone())],
         partition: None,
     }
@@ -312,7 +312,7 @@ fn partition_trial(name: &str, near: &[&Host], far: &[&Host]) -> Trial {
     let names = |of: &[&Host]| of.iter().map(|h| h.name.clone()).collect();
     Trial {
         name: name.to_owned(),
-        strikes: vec![],
+        faults: vec![],
         losses: near.iter().map(|h| Loss::Host(h.name.clone())).collect(),
         partition: Some(Partition { near: names(near), far: names(far) }),
     }
@@ -325,7 +325,7 @@ fn parts(cluster: &Cluster) -> impl Iterator<Item = (String, Vec<&Host>)> {
 
 fn failures(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
     let here = components::hosts_of(cluster, part).iter().any(|h| h.name == host.name);
-    let Some(component) = components::of_leaf(part).filter(|_| here) else { return vec![] };
+    let Some(component) = components::by_leaf(part).filter(|_| here) else { return vec![] };
     let modes = component.failure_model().failure_modes(cluster, host, part);
     let partial = modes.clone().into_iter().filter_map(|fault| match fault {
         Fault::Freeze { unit } if component.data_unit().is_some() => Some(Fault::Stall { unit }),

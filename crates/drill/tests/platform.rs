@@ -60,7 +60,7 @@ fn history(operations: &str) -> History {
         kind,
         member: None,
         interval: 10,
-        patience: 10,
+        timeout: 10,
     };
     let operation = |(index, word): (u64, &str)| {
         let (sent, sequence) = (index * 10, word[1..].parse().unwrap());

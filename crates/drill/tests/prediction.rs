@@ -55,7 +55,7 @@ fn losses_calculated_by_hand() {
 
 /// The conditional losses: each capability with the hosts that must not hold its address, or `*` for an open outcome.
 fn conditions(prediction: &Prediction) -> String {
-    let of = |promise: &drill::Promise| match &promise.expected {
+    let of = |promise: &drill::CapabilityPrediction| match &promise.expected {
         Expected::Serves | Expected::Lost => None,
         Expected::Open => Some(format!("{}:*", promise.capability.id())),
         Expected::LostIfHeld(held) => {

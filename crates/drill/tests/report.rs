@@ -2,8 +2,8 @@
 
 use components::Capability::{self, Database, Ingress};
 use drill::{
-    CapabilityObservation, Expected, Gaps, Holders, NotTested, Observation, Observed, Outcome, Prediction, Promise,
-    Reads, Report, Settings, Timeline, Trial, TrialReport,
+    CapabilityObservation, CapabilityPrediction, Expected, Gaps, Holders, NotTested, Observation, Observed, Outcome,
+    Prediction, Reads, Report, Settings, Timeline, Trial, TrialReport,
 };
 use wire::Note;
 
@@ -15,7 +15,7 @@ fn trial(outcome: Outcome, seen: &[(Capability, bool, Observed, Option<f64>)]) -
         gap_ms: *gap_ms,
         gap_at_most_ms: *gap_ms,
     });
-    let promises = seen.iter().map(|(capability, serves, ..)| Promise {
+    let promises = seen.iter().map(|(capability, serves, ..)| CapabilityPrediction {
         capability: *capability,
         expected: if *serves { Expected::Serves } else { Expected::Lost },
     });
@@ -23,7 +23,7 @@ fn trial(outcome: Outcome, seen: &[(Capability, bool, Observed, Option<f64>)]) -
         round: 1,
         prediction: Prediction {
             serve_if_standby: vec![],
-            trial: Trial { name: "kill host node1".into(), strikes: vec![], losses: vec![], partition: None },
+            trial: Trial { name: "kill host node1".into(), faults: vec![], losses: vec![], partition: None },
             capabilities: promises.collect(),
             holders: Holders::One,
             reads: Reads::Current,
@@ -47,7 +47,7 @@ fn report(trials: Vec<TrialReport>) -> Report {
         cluster: "demo".into(),
         program: "0".into(),
         started: "2025-01-01T00:00:00Z".into(),
-        settings: Settings { rounds: 1, hold_ms: 1, judged_ms: 1, patience_ms: 1, undo_after_ms: 1 },
+        settings: Settings { rounds: 1, hold_ms: 1, window_ms: 1, recovery_timeout_ms: 1, undo_after_ms: 1 },
         versions: Default::default(),
         trials,
         not_tested: vec![],

@@ -47,7 +47,7 @@ fn words(trial: &Trial) -> String {
             format!("cut {direction}")
         }
     };
-    let strikes = trial.strikes.iter().map(|s| format!("{}: {}", s.host, how(&s.how))).collect::<Vec<_>>().join(", ");
+    let strikes = trial.faults.iter().map(|s| format!("{}: {}", s.host, how(&s.how))).collect::<Vec<_>>().join(", ");
     let losses = trial.losses.iter().map(Loss::to_string).collect::<Vec<_>>().join(", ");
     let names = |hosts: &[HostName]| hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join("+");
     let groups = trial.partition.as_ref().map(|p| format!("{} | {}", names(&p.near), names(&p.far)));
@@ -276,7 +276,7 @@ proptest! {
         match parse(&text, &cluster, means) {
             // Every valid trial injects a fault, and its name parses to the same trial.
             Ok(trial) => {
-                prop_assert!(!trial.strikes.is_empty() || trial.partition.is_some());
+                prop_assert!(!trial.faults.is_empty() || trial.partition.is_some());
                 prop_assert_eq!(parse(&trial.name, &cluster, means), Ok(trial));
             }
             Err(error) => prop_assert!(!error.to_string().is_empty()),

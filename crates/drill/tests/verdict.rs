@@ -2,18 +2,18 @@
 
 use components::Capability::{Coordination, Database, Ingress, Storage};
 use drill::{
-    CapabilityObservation, DataObservation, Difference, Expected, HolderObservation, Holders, Holding, Observation,
-    Observed, Prediction, Promise, Reads, Trial, differences, matches_prediction,
+    CapabilityObservation, CapabilityPrediction, DataObservation, Difference, Expected, HolderObservation, Holders,
+    Holding, Observation, Observed, Prediction, Reads, Trial, differences, matches_prediction,
 };
 use wire::Note;
 
 /// Predicts that the database is lost and everything else serves.
 fn prediction(holders: Holders) -> Prediction {
     let expected = |capability| if capability == Database { Expected::Lost } else { Expected::Serves };
-    let promise = |capability| Promise { capability, expected: expected(capability) };
+    let promise = |capability| CapabilityPrediction { capability, expected: expected(capability) };
     Prediction {
         serve_if_standby: vec![],
-        trial: Trial { name: "kill host node1".into(), strikes: vec![], losses: vec![], partition: None },
+        trial: Trial { name: "kill host node1".into(), faults: vec![], losses: vec![], partition: None },
         capabilities: [Coordination, Database, Ingress].map(promise).to_vec(),
         holders,
         reads: Reads::Current,
@@ -28,7 +28,7 @@ fn seen(capability: components::Capability, observed: Observed) -> CapabilityObs
 fn a_conditional_loss_depends_on_the_address_holder() {
     let (address, other) = ("10.88.0.100".parse().unwrap(), "10.88.0.101".parse().unwrap());
     let node = |name: &str| model::HostName::from(name);
-    let held = components::Held { address, by: vec![node("node2"), node("node3")] };
+    let held = components::AffectedAddress { address, by: vec![node("node2"), node("node3")] };
     let expected = Expected::LostIfHeld(vec![held]);
     let by = |address, name| Holding::from([(address, [node(name)].into())]);
     assert_eq!(expected.serves(&by(address, "node2")), Some(false));

@@ -164,7 +164,7 @@ mod tests {
         let code = |path: &Path| open(path).unwrap_err().note().code;
         let image = Image { architecture: wire::Architecture::Aarch64, ..Image::default() };
         let place = directory.path().join("keys/engines.key");
-        let key = Key::at(&place).unwrap();
+        let key = Key::load_or_create(&place).unwrap();
         let write = |image: &Image| {
             begin(&mut File::create(&path).unwrap(), image).and_then(|()| end(&path, &key)).unwrap();
         };
@@ -175,7 +175,7 @@ mod tests {
         assert_eq!(open_all(&[path.clone(), path.clone()]).unwrap_err().note().code, "engines-same-architecture");
         let signer = carried.image.signer;
         assert_eq!(signer.as_ref().map(String::len), Some(44));
-        let again = Key::at(&place).unwrap();
+        let again = Key::load_or_create(&place).unwrap();
         begin(&mut File::create(&path).unwrap(), &image).and_then(|()| end(&path, &again)).unwrap();
         assert_eq!(open(&path).unwrap().image.signer, signer, "the key is kept");
         let mut closed = std::fs::read(&path).unwrap();

@@ -21,7 +21,7 @@ pub struct Key(Ed25519KeyPair);
 
 impl Key {
     /// Reads the key, or generates it if it does not exist.
-    pub fn at(path: &Path) -> Result<Self, Error> {
+    pub fn load_or_create(path: &Path) -> Result<Self, Error> {
         let refused = || Error::Noted(Note::new("engines-no-key").with("path", path.display()));
         if !path.exists() {
             let made = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new()).map_err(|_| refused())?;

@@ -33,7 +33,7 @@ pub enum Task {
     /// has received. A replica never acknowledges transactions that it received asynchronously.
     Confirm(Position),
     /// Close all client sessions, because their locks can block the applier.
-    Dismiss,
+    CloseSessions,
     /// Reset the replication source, and stop acknowledging.
     Detach,
     /// Accept writes, unless `until` has passed.
@@ -54,10 +54,10 @@ pub enum Task {
 
 /// A compare-and-swap update of the record.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Amendment {
+pub struct RecordUpdate {
     pub record: Record,
     /// The expected revision of the record; 0 if it must not exist.
-    pub seen: u64,
+    pub expected_revision: u64,
     /// The leader key must have this create revision; `None`: there must be no leader.
     pub epoch: Option<u64>,
     /// Reports that must not have changed since these revisions (0: that must not exist).
@@ -68,42 +68,42 @@ pub struct Amendment {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
     /// Open the client port and hold the virtual IP. The kernel closes the port at `until`.
-    Open { until: Duration },
+    OpenGate { until: Duration },
     /// Open the client port of a read-only server until `until`, without the virtual IP.
-    Read { until: Duration },
+    OpenGateReadOnly { until: Duration },
     /// Close the client port immediately.
-    Shut,
+    CloseGate,
     /// Release the virtual IP.
-    Withdraw,
+    ReleaseVip,
     /// Allow only these hosts to replicate. Established connections of other hosts are blocked too.
-    Admit(BTreeSet<String>),
+    AdmitReplicas(BTreeSet<String>),
     /// Kill the server's processes (SIGKILL) and wait until they have exited.
     Kill,
     /// Run a task on the server.
-    Serve(Task),
+    RunTask(Task),
     /// Create the leader key with a new lease, if the key is absent and the record is still at this revision.
     Claim { record: u64 },
     /// Renew the lease.
     Renew,
     /// Call [`crate::Node::confirm_primary`] on all other members. Ends with [`Event::PeersAnswered`].
-    AskPeers,
+    RequestConfirmations,
     /// Release the leader key of this epoch.
     Release { epoch: u64 },
     /// Delete another host's leader key of this epoch, if these hosts' reports are still at these revisions. Ends with
     /// [`Event::Released`].
     Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
-    /// Update the record. Ends with [`Event::Amended`].
-    Amend(Amendment),
+    /// Update the record. Ends with [`Event::RecordUpdated`].
+    UpdateRecord(RecordUpdate),
     /// Publish this host's report if the previous one is still at revision `seen` (0: none), so that a delayed write
     /// cannot replace a newer report. If `record` is set, the record must also still be at that revision.
-    Tell { report: Report, seen: u64, record: Option<u64> },
+    PublishReport { report: Report, seen: u64, record: Option<u64> },
     /// Persist the lease for the next agent process. `None` clears it.
-    Keep(Option<crate::Lease>),
+    PersistLease(Option<crate::Lease>),
 }
 
 /// The outcome of a write to etcd.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Stored {
+pub enum WriteOutcome {
     /// Committed at this revision.
     Done(u64),
     /// Rejected, because a precondition no longer held.
@@ -114,7 +114,7 @@ pub enum Stored {
 
 /// The outcome of a [`Task`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Ended {
+pub enum TaskOutcome {
     Done,
     Failed,
     /// The server does not start as a replica: crash recovery cannot truncate its binary log, or rejects its redo log.
@@ -123,9 +123,9 @@ pub enum Ended {
 
 /// An operator's request to this host.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Order {
+pub enum OperatorCommand {
     /// Bootstrap the database on this host. There is no record, and the plan has checked every host.
-    Found,
+    Bootstrap,
     /// Switch over to the given host, or by default to the synchronous replica.
     Switchover { to: Option<String> },
     /// Become primary although acknowledged writes may be missing here.
@@ -133,7 +133,7 @@ pub enum Order {
     /// Replace this host's data with a clone of the primary.
     Rebuild,
     /// This host's server is about to be stopped, so another replica should become synchronous.
-    Rest,
+    PrepareStop,
     /// Pause automatic failover, or resume it.
     Pause(bool),
 }
@@ -144,19 +144,19 @@ pub enum Order {
 pub enum Event {
     /// Only time has passed.
     Tick,
-    /// A read of etcd that was sent at `asked`.
+    /// A read of etcd that was sent at `as_of`.
     EtcdFacts {
         view: EtcdFacts,
-        asked: Duration,
+        as_of: Duration,
     },
-    /// A probe of the server that started at `asked`.
+    /// A probe of the server that started at `as_of`.
     ServerFacts {
         local: LocalState,
-        asked: Duration,
+        as_of: Duration,
     },
     /// The result of the claim sent at `sent`. On success, the revision is the new epoch.
     Claimed {
-        stored: Stored,
+        stored: WriteOutcome,
         sent: Duration,
     },
     /// A renewal sent at `sent` succeeded.
@@ -167,23 +167,23 @@ pub enum Event {
     NotRenewed {
         gone: bool,
     },
-    /// The result of [`Action::Amend`].
-    Amended(Stored),
-    /// The result of [`Action::Tell`].
-    Told(Stored),
+    /// The result of [`Action::UpdateRecord`].
+    RecordUpdated(WriteOutcome),
+    /// The result of [`Action::PublishReport`].
+    ReportPublished(WriteOutcome),
     /// The leader key was released, or the outcome is unknown.
     Released,
     /// The server's processes are gone.
     Killed,
     /// The task on the server ended.
-    Served {
+    TaskEnded {
         task: Task,
-        ended: Ended,
+        ended: TaskOutcome,
     },
     /// Only these hosts can replicate now.
     Admitted(BTreeSet<String>),
     /// These hosts are in maintenance, so other replicas are preferred as synchronous.
-    Resting(BTreeSet<String>),
+    InMaintenance(BTreeSet<String>),
     /// These hosts have packet loss, an MTU problem or a flapping link.
     Impaired(BTreeSet<String>),
     /// The members that answered the request sent at `sent`, each with the duration of its confirmation.
@@ -191,5 +191,5 @@ pub enum Event {
         sent: Duration,
         confirmed: BTreeMap<String, Duration>,
     },
-    Ordered(Order),
+    Ordered(OperatorCommand),
 }

@@ -22,7 +22,7 @@ pub struct EtcdMemberStatus {
     /// Whether it shares its host with a server of the database.
     pub database: bool,
     /// Whether its host is drained, is in maintenance, or has an impaired network.
-    pub rests: bool,
+    pub avoided: bool,
 }
 
 /// The member to which this host should transfer etcd leadership. `primary_for`: how long this host has been the
@@ -39,7 +39,7 @@ pub fn successor<'o>(
     if others.iter().any(|other| other.leader != own.id) {
         return None;
     }
-    let ready = others.into_iter().filter(|other| !other.rests && other.index + LAG_LIMIT >= own.index);
+    let ready = others.into_iter().filter(|other| !other.avoided && other.index + LAG_LIMIT >= own.index);
     // A database host may become the primary and need another transfer. Ties follow the order of the cluster file.
     ready.min_by_key(|other| other.database).map(|other| other.id.as_str())
 }
@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     fn member(id: &str, index: u64, database: bool) -> EtcdMemberStatus {
-        EtcdMemberStatus { id: id.into(), leader: "1".into(), index, database, rests: false }
+        EtcdMemberStatus { id: id.into(), leader: "1".into(), index, database, avoided: false }
     }
 
     const LONG: Option<Duration> = Some(SETTLE_DELAY);
@@ -70,7 +70,7 @@ mod tests {
     #[test]
     fn etcd_leadership_never_moves_to_a_drained_host() {
         let own = member("1", 500, true);
-        let drained = || Some(EtcdMemberStatus { rests: true, ..member("2", 500, false) });
+        let drained = || Some(EtcdMemberStatus { avoided: true, ..member("2", 500, false) });
         assert_eq!(successor(LONG, &own, &[drained(), Some(member("3", 500, true))]), Some("3"));
         assert_eq!(successor(LONG, &own, &[drained()]), None);
     }

@@ -21,9 +21,9 @@ mod record;
 mod settings;
 pub mod singleton;
 
-pub use action::{Action, Amendment, Ended, Event, Order, Role, Stored, Task};
-pub use local::{BinaryLog, LocalState, Server, Source, Up};
+pub use action::{Action, Event, OperatorCommand, RecordUpdate, Role, Task, TaskOutcome, WriteOutcome};
+pub use local::{BinaryLog, LocalState, Server, ServerStatus, Source};
 pub use node::{Lease, Node, NodeState, StopBlocker};
 pub use position::{Gtid, ParsePositionError, Position};
-pub use record::{EtcdFacts, Leader, LeaseTerms, Member, Place, Record, Report};
+pub use record::{DataDirectory, EtcdFacts, Leader, LeaseTerms, Member, Record, Report};
 pub use settings::{OnReplicaLoss, Settings, Timing};

@@ -29,13 +29,13 @@ pub enum Server {
     #[default]
     Stopped,
     /// A process that does not answer. It may be starting, frozen, or hanging on its disk.
-    Silent,
-    Up(Box<Up>),
+    Unresponsive,
+    Up(Box<ServerStatus>),
 }
 
 /// The state of a responsive server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Up {
+pub struct ServerStatus {
     /// The server's incarnation as a replica; see [`crate::Member`].
     pub instance: String,
     /// Whether it takes writes from clients (`read_only=0`).

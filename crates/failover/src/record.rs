@@ -14,7 +14,7 @@ pub struct Record {
     /// The epoch whose primary wrote this record: the revision at which its leader key was created.
     pub epoch: u64,
     /// The primary of that epoch, and its data directory. It is always eligible to reacquire the lease.
-    pub primary: Place,
+    pub primary: DataDirectory,
     /// The epoch in which the primary was promoted. It is kept when the same primary reacquires the lease. Within a
     /// lineage, everything replicated from the primary remains a prefix of its log.
     pub lineage: u64,
@@ -41,7 +41,7 @@ pub struct Record {
 
 /// A host and its data directory. A recreated directory has a new identity.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Place {
+pub struct DataDirectory {
     pub host: String,
     pub data: String,
 }
@@ -139,7 +139,7 @@ impl EtcdFacts {
     }
 
     /// The record itself.
-    pub fn known(&self) -> Option<&Record> {
+    pub fn current_record(&self) -> Option<&Record> {
         self.record.as_ref().map(|(record, _)| record)
     }
 

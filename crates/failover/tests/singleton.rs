@@ -4,7 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use failover::singleton::{Activity, ControllerStop, Keeper, KeeperFacts, Key, LEASE, Order, Records, Server};
+use failover::singleton::{
+    Activity, ControllerFacts, ControllerStop, Key, LEASE_TTL, LeaseController, Order, Records, Server,
+};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use wire::singleton::ReplicaSet;
@@ -25,12 +27,12 @@ struct Etcd {
 impl Etcd {
     fn put(&mut self, key: Key<'_>, value: &str) {
         self.revision += 1;
-        self.keys.insert(key.of(SERVICE), (value.to_owned(), self.revision));
+        self.keys.insert(key.path(SERVICE), (value.to_owned(), self.revision));
     }
 
     fn delete(&mut self, keys: &[Key<'_>]) {
         self.revision += 1;
-        keys.iter().for_each(|key| drop(self.keys.remove(&key.of(SERVICE))));
+        keys.iter().for_each(|key| drop(self.keys.remove(&key.path(SERVICE))));
     }
 
     fn read(&self) -> Records {
@@ -39,7 +41,7 @@ impl Etcd {
 }
 
 struct Host {
-    keeper: Keeper,
+    keeper: LeaseController,
     clock: Duration,
     /// With the revision of the lease under which it was started.
     server: Option<u64>,
@@ -68,7 +70,7 @@ struct World {
 impl World {
     fn new(quorum: usize) -> Self {
         let host = |name| Host {
-            keeper: Keeper::new(name, STOP, None, Duration::ZERO),
+            keeper: LeaseController::new(name, STOP, None, Duration::ZERO),
             clock: Duration::ZERO,
             server: None,
             order: None,
@@ -94,13 +96,13 @@ impl World {
         let records = (!host.cut).then(|| self.etcd.read());
         let holds = records.as_ref().is_some_and(|records| records.holder.is_some());
         if holds && host.keeper.term().is_some_and(|term| term.lease == self.etcd.lease.0) {
-            self.etcd.lease.1 = self.now + LEASE;
+            self.etcd.lease.1 = self.now + LEASE_TTL;
             host.keeper.renewed(host.clock);
         }
         host.server = host.server.filter(|_| !host.broken);
-        let server = if host.server.is_some() { Server::Works } else { Server::Gone };
+        let server = if host.server.is_some() { Server::Healthy } else { Server::Stopped };
         let (now, maintenance, isolated, ending) = (host.clock, host.maintenance, host.isolated, host.ending);
-        let facts = KeeperFacts {
+        let facts = ControllerFacts {
             now,
             records: records.as_ref(),
             sets: &self.sets,
@@ -121,25 +123,27 @@ impl World {
             Order::Claim if !host.cut && now.holder.is_none() => {
                 etcd.put(Key::Runs(name), "");
                 etcd.put(Key::Lease, name);
-                etcd.lease = (etcd.revision, self.now + LEASE);
+                etcd.lease = (etcd.revision, self.now + LEASE_TTL);
                 host.keeper.claimed(etcd.revision, etcd.revision, host.clock);
             }
             Order::Start => (host.server, self.latest) = (Some(term), self.latest.max(term)),
             Order::Stop | Order::Kill => host.server = None,
-            Order::Tell if !host.cut && now.is_held_by(name) => etcd.put(Key::Serves, ""),
+            Order::PublishServing if !host.cut && now.is_held_by(name) => etcd.put(Key::Serves, ""),
             Order::Release if !host.cut && seen.is_some_and(|seen| seen.runs.get(name) == now.runs.get(name)) => {
                 let all = [Key::Runs(name), Key::Lease, Key::Serves];
                 etcd.delete(if now.is_held_by(name) { &all } else { &all[..1] });
             }
-            Order::End => (host.keeper, host.ending) = (Keeper::new(name, STOP, host.keeper.term(), host.clock), None),
-            Order::Claim | Order::Tell | Order::Release => {}
+            Order::Exit => {
+                (host.keeper, host.ending) = (LeaseController::new(name, STOP, host.keeper.term(), host.clock), None)
+            }
+            Order::Claim | Order::PublishServing | Order::Release => {}
         }
     }
 
     fn fence(&mut self, at: usize) {
         let (records, revision) = (self.etcd.read(), self.etcd.revision);
         self.hosts[at].refuses = records.to_fence().map(|(host, _)| host.clone()).collect();
-        if records.lacks(HOSTS[at]) {
+        if records.awaits_confirmation(HOSTS[at]) {
             self.etcd.put(Key::Fenced(HOSTS[at]), &revision.to_string());
         }
     }
@@ -191,7 +195,7 @@ impl World {
                 7 => host.ending = Some(ControllerStop::Stop),
                 8 => {
                     (host.server, host.order, host.keeper) =
-                        (None, None, Keeper::new(HOSTS[at], STOP, None, host.clock))
+                        (None, None, LeaseController::new(HOSTS[at], STOP, None, host.clock))
                 }
                 _ => {}
             }

@@ -18,7 +18,7 @@ pub const MARKER: &str = "Chart.yaml";
 pub struct ChartFiles(pub BTreeMap<PathBuf, Vec<u8>>);
 
 pub fn sha256(bytes: &[u8]) -> String {
-    net::hash::of(bytes).hex().to_owned()
+    net::hash::digest_bytes(bytes).hex().to_owned()
 }
 
 /// Replaces the decoder's own text. The message catalogues translate this phrase and that of `no_chart`.

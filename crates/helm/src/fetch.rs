@@ -13,7 +13,7 @@ const MAX_BYTES: u64 = 32 << 20;
 /// Opens a URL.
 pub type Open<'a> = &'a dyn Fn(&str) -> io::Result<Box<dyn Read>>;
 
-pub struct Verified {
+pub struct VerifiedChart {
     pub archive: Vec<u8>,
     pub files: ChartFiles,
 }
@@ -66,7 +66,7 @@ fn locate(url: &str, name: &str, version: &str, open: Open<'_>) -> Result<(Strin
 }
 
 /// `local` is the archive of a [`Source::Local`].
-pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: Open<'_>) -> Result<Verified, Note> {
+pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: Open<'_>) -> Result<VerifiedChart, Note> {
     let (url, archive, published) = match &chart.source {
         Source::Local { sha256 } => {
             ("install.chart".to_owned(), local.unwrap_or_default().to_vec(), Some(sha256.clone()))
@@ -98,7 +98,7 @@ pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: Open<'_>) -> Result<Veri
         (None, Some(contents)) => compare(contents, &files.digest())?,
         (None, None) => return Err(Note::new("chart-unverified").with("url", url).with("sha256", sha256)),
     }
-    Ok(Verified { archive, files })
+    Ok(VerifiedChart { archive, files })
 }
 
 #[cfg(test)]
@@ -110,7 +110,7 @@ mod tests {
     fn a_chart_is_accepted_only_with_a_matching_checksum() {
         let chart = files(&["Chart.yaml"]);
         let archive = chart.pack().unwrap();
-        let (good, bad) = (net::hash::of(&archive).hex().to_owned(), "ab".repeat(32));
+        let (good, bad) = (net::hash::digest_bytes(&archive).hex().to_owned(), "ab".repeat(32));
         let index = format!(
             "entries:\n  web:\n  - {{ version: v1.0.0, digest: '{good}', urls: [a.tgz] }}\n  \
              - {{ version: 2.0.0, digest: {bad}, urls: ['https://r/a.tgz'] }}\n  - {{ version: 3.0.0, urls: [a.tgz] }}\n"

@@ -60,7 +60,7 @@ fn selects(patch: &Patch, object: &Object) -> bool {
 }
 
 /// Parses Helm's output, and applies the patches in order.
-pub fn patched(text: &str, patches: &[Patch]) -> Result<Vec<Object>, Note> {
+pub fn parse_and_patch(text: &str, patches: &[Patch]) -> Result<Vec<Object>, Note> {
     let invalid = |line: usize| Note::new("chart-output").with("line", line);
     let (mut objects, mut source) = (Vec::new(), "");
     let sources: Vec<_> = text.lines().map(|line| line.strip_prefix("# Source: ")).collect();
@@ -127,7 +127,7 @@ pub fn container_images<'v>(objects: impl IntoIterator<Item = &'v Value>) -> BTr
 }
 
 /// An image's name as containerd stores it: with a registry, and with a tag or a digest.
-pub fn qualified(image: &str) -> String {
+pub fn qualify_image_name(image: &str) -> String {
     let has_registry =
         image.split_once('/').is_some_and(|(first, _)| first.contains(['.', ':']) || first == "localhost");
     let image = if has_registry { image.to_owned() } else { format!("docker.io/{image}") };
@@ -166,17 +166,17 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
 
     #[test]
     fn a_patch_changes_only_its_object_and_keeps_the_meaning_of_yaml_1_1() {
-        let objects = patched(RENDERED, &patch("main")).unwrap();
+        let objects = parse_and_patch(RENDERED, &patch("main")).unwrap();
         assert_eq!(objects[1].value["spec"], json!({ "mode": 420, "enabled": true, "pin": "0644", "replicas": 2 }));
         let text = stream(&objects);
         assert!(text.starts_with(RENDERED.split("---\napiVersion: a").next().unwrap()));
-        assert_eq!(patched(&text, &[]).unwrap()[1].value, objects[1].value);
+        assert_eq!(parse_and_patch(&text, &[]).unwrap()[1].value, objects[1].value);
         assert_eq!(require_matches(&objects, &patch("main")), Ok(()));
     }
 
     #[test]
     fn a_patch_without_an_object_is_refused_with_the_existing_names_or_kinds() {
-        let (objects, mut patches) = (patched(RENDERED, &[]).unwrap(), patch("mian"));
+        let (objects, mut patches) = (parse_and_patch(RENDERED, &[]).unwrap(), patch("mian"));
         let refusal = require_matches(&objects, &patches).unwrap_err();
         assert_eq!(refusal.to_string(), "chart-patch-no-name kind=Site name=mian names=main");
         patches[0].kind = "site".to_owned();
@@ -186,7 +186,7 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
 
     #[test]
     fn tests_are_not_installed_and_hooks_lose_their_annotations() {
-        let objects = patched(RENDERED, &[]).unwrap();
+        let objects = parse_and_patch(RENDERED, &[]).unwrap();
         assert_eq!(objects.iter().map(|it| it.is_hook_of(&["Pod", "Site"])).collect::<Vec<_>>(), [false, true]);
         assert_eq!(objects[1].without_helm_annotations()["metadata"]["annotations"], json!({ "a": "b" }));
         assert_eq!(Vec::from_iter(container_images(objects.iter().map(|it| &it.value))), ["a/b:1", "busybox"]);
@@ -197,14 +197,14 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
         let crd = "apiVersion: v1\nkind: CustomResourceDefinition\n";
         let text =
             format!("---\n# Source: a/crds/b.yaml\n---\n{crd}---\n{crd}---\n# Source: a/templates/crds/c.yaml\n{crd}");
-        let found: Vec<_> = patched(&text, &[]).unwrap().iter().map(Object::is_in_crds_directory).collect();
+        let found: Vec<_> = parse_and_patch(&text, &[]).unwrap().iter().map(Object::is_in_crds_directory).collect();
         assert_eq!(found, [true, true, false]);
     }
 
     #[test]
     fn the_items_of_a_list_are_patched() {
         let list = "apiVersion: v1\nkind: List\nitems: [{ kind: Pod }, { kind: Site, metadata: { name: main } }]\n";
-        let objects = patched(list, &patch("main")).unwrap();
+        let objects = parse_and_patch(list, &patch("main")).unwrap();
         assert_eq!((objects[0].kind(), &objects[1].value["spec"]), ("Pod", &json!({ "replicas": 2 })));
     }
 
@@ -217,7 +217,7 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
             ("host:5000/a", "host:5000/a:latest"),
             ("a.io/b@sha256:00", "a.io/b@sha256:00"),
         ] {
-            assert_eq!(qualified(image), expected);
+            assert_eq!(qualify_image_name(image), expected);
         }
     }
 }

@@ -22,13 +22,13 @@ pub(super) fn find_backup_key(context: &Context, name: &BackupName, keys: &Secre
 
 /// Like [`find_backup_key`], for any object, such as a binary log from before a key rotation. `None` if no key fits.
 pub(super) fn find_object_key(context: &Context, object: &str, keys: &Secret) -> Result<Option<Secret>, Error> {
-    Ok(seal::opener(&head(context, object)?, keys))
+    Ok(seal::find_decryption_key(&head(context, object)?, keys))
 }
 
 fn head(context: &Context, object: &str) -> Result<Vec<u8>, Error> {
     let mut head = Vec::new();
     let object = context.target.read(object)?;
-    object.take(seal::HEAD).read_to_end(&mut head).map_err(|e| context.target.failed(&e))?;
+    object.take(seal::HEADER_BYTES).read_to_end(&mut head).map_err(|e| context.target.failed(&e))?;
     Ok(head)
 }
 

@@ -57,7 +57,7 @@ impl Code {
                 for view in names.clone() {
                     let query = format!("SHOW FIELDS FROM {}.{}", quote(place.schema), quote(&view.1));
                     match session.change(&query) {
-                        Err(silent @ SessionError::Silent(_)) => return Err(silent.into()),
+                        Err(silent @ SessionError::Unresponsive(_)) => return Err(silent.into()),
                         Err(_) => {
                             names.retain(|name| *name != view);
                             unsound.push(view.1);

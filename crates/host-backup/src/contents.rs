@@ -7,7 +7,7 @@ use backup::{BackupName, seal};
 use host_database::mariadb::{SYSTEM_SCHEMAS, Session};
 use host_system::Error;
 use secret::Secret;
-use wire::backup::{Load, Piece, Until};
+use wire::backup::{Load, LoadScope, Until};
 use wire::{Note, code};
 
 use super::context::Context;
@@ -46,11 +46,11 @@ fn read_table_list(context: &Context, name: &BackupName, keys: &Secret) -> Optio
 fn first_missing(load: &Load, tables: &BTreeSet<(String, String)>) -> Option<String> {
     match &load.piece {
         // A schema without tables is not in the list.
-        Piece::Schema { .. } | Piece::Schemas(_) => {
+        LoadScope::Schema { .. } | LoadScope::Schemas(_) => {
             let schemas = load.piece.schemas().into_iter().map(|(schema, _)| schema.to_owned());
             schemas.into_iter().find(|schema| !tables.iter().any(|(s, _)| s == schema))
         }
-        Piece::Tables(list) => {
+        LoadScope::Tables(list) => {
             let missing = list.iter().find(|t| !tables.contains(&(t.schema.clone(), t.table.clone())));
             missing.map(|t| format!("{}.{}", t.schema, t.table))
         }
@@ -114,11 +114,11 @@ mod tests {
     #[test]
     fn the_missing_schema_or_table_is_named_as_requested() {
         let tables: BTreeSet<_> = [("shop", "orders"), ("shop", "items")].map(|(s, t)| (s.into(), t.into())).into();
-        let schema = |name: &str| Piece::Schema { schema: name.into(), under: "x".into() };
+        let schema = |name: &str| LoadScope::Schema { schema: name.into(), under: "x".into() };
         let table = |name: &str| LoadTable { schema: "shop".into(), table: name.into(), under: "x".into() };
         let lacks = |piece| first_missing(&Load { piece, replace: false, accounts: vec![] }, &tables);
         assert_eq!([lacks(schema("shop")), lacks(schema("web"))], [None, Some("web".into())]);
-        let both = Piece::Tables(vec![table("items"), table("order")]);
-        assert_eq!([lacks(Piece::Tables(vec![table("items")])), lacks(both)], [None, Some("shop.order".into())]);
+        let both = LoadScope::Tables(vec![table("items"), table("order")]);
+        assert_eq!([lacks(LoadScope::Tables(vec![table("items")])), lacks(both)], [None, Some("shop.order".into())]);
     }
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::os::fd::OwnedFd;
 use std::path::Path;
 
-use backup::{BackupName, Binlog, Own};
+use backup::{BackupName, Binlog, Ownership};
 use host_system::Error;
 use rustix::fs::{FlockOperation, flock};
 use serde::de::DeserializeOwned;
@@ -38,8 +38,8 @@ impl Context {
     }
 
     /// This cluster's identity. `proven` means that a key has shown which older backups are its own.
-    pub fn own(&self, proven: bool) -> Own<'_> {
-        Own { cluster: self.credentials.cluster.as_deref(), unproven: !proven && !self.credentials.inherited }
+    pub fn own(&self, proven: bool) -> Ownership<'_> {
+        Ownership { cluster: self.credentials.cluster.as_deref(), unproven: !proven && !self.credentials.inherited }
     }
 
     /// Empty if the credentials have no cluster identity.
@@ -61,7 +61,7 @@ impl Context {
             }
             let verified = verified.contains(&name).then(|| self.json::<Verification>(&name.object("verified")));
             let failed = failed.contains(&name).then(|| self.json::<FailedVerification>(&name.object("failed")));
-            let of_another = !self.own(false).may_have_made(&record);
+            let of_another = !self.own(false).may_own(&record);
             let (verified, failed) = (verified.and_then(Result::ok), failed.and_then(Result::ok));
             backups.push(ListedBackup { record, verified, failed, reaches_s: None, of_another });
         }
@@ -99,7 +99,7 @@ impl Context {
 
     /// Every binary log at the target.
     pub fn binlogs(&self) -> Result<Vec<Binlog>, Error> {
-        Ok(self.target.list("binlog/")?.iter().filter_map(|o| Binlog::of_object(o)).collect())
+        Ok(self.target.list("binlog/")?.iter().filter_map(|o| Binlog::from_object_name(o)).collect())
     }
 
     fn json<T: DeserializeOwned>(&self, object: &str) -> Result<T, Error> {
@@ -110,7 +110,11 @@ impl Context {
 
 /// The backups that have an object of this kind.
 fn backups_with<'o>(objects: &'o [String], kind: &'o str) -> impl Iterator<Item = BackupName> + 'o {
-    objects.iter().filter_map(|o| BackupName::of_object(o)).filter(move |(_, k)| *k == kind).map(|(name, _)| name)
+    objects
+        .iter()
+        .filter_map(|o| BackupName::from_object_name(o))
+        .filter(move |(_, k)| *k == kind)
+        .map(|(name, _)| name)
 }
 
 fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {

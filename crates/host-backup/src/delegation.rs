@@ -85,7 +85,7 @@ pub(super) fn publish() -> Result<(), Error> {
     let Some(host) = writer::local(&mut live::brief_session()?)? else { return Ok(()) };
     let mut session = live::long_session()?;
     // The offer may not have reached this member yet.
-    writer::keep_up(&mut session)?;
+    writer::wait_until_applied(&mut session)?;
     let offer =
         staged::list_loads(&mut session)?.into_iter().find(|left| [OFFERED, ORPHANED].contains(&left.host.as_str()));
     let Some(offer) = offer else { return Ok(()) };

@@ -9,11 +9,11 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
-use backup::files::{ARCHIVE, BEGUN, PREFIX, Present, VERIFIED, object};
-use backup::seal::{self, Broken, Sealer};
+use backup::files::{ARCHIVE, BEGUN, FileBackups, PREFIX, VERIFIED, object};
+use backup::seal::{self, SealError, Sealer};
 use backup::snapshot::Snapshot;
 use host_system::command::Running;
-use host_system::shared_mount::ROUND;
+use host_system::shared_mount::PROBE_INTERVAL;
 use host_system::{Error, shared_mount};
 use retry::Retry;
 use secret::Secret;
@@ -39,16 +39,20 @@ const MOUNT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Fails if the mount at this path may return stale files. The storage driver provides it.
 pub type StalenessCheck = fn(&Path) -> Result<(), Note>;
 
-pub(super) fn present(context: &Context) -> Result<Present, Error> {
-    Ok(Present::of(&context.target.list(PREFIX)?))
+pub(super) fn present(context: &Context) -> Result<FileBackups, Error> {
+    Ok(FileBackups::from_objects(&context.target.list(PREFIX)?))
 }
 
 pub(super) fn list(context: &Context) -> Result<Vec<ListedFiles>, Error> {
     let present = present(context)?;
-    Ok(present.whole.iter().map(|backup| to_listed(context, backup, verification(context, &present, backup))).collect())
+    Ok(present
+        .complete
+        .iter()
+        .map(|backup| to_listed(context, backup, verification(context, &present, backup)))
+        .collect())
 }
 
-fn verification(context: &Context, present: &Present, backup: &Snapshot) -> Option<FilesVerified> {
+fn verification(context: &Context, present: &FileBackups, backup: &Snapshot) -> Option<FilesVerified> {
     serde_json::from_slice(&context.target.get(&object(present.verified.get(backup)?, VERIFIED), 1 << 10).ok()?).ok()
 }
 
@@ -64,15 +68,15 @@ fn to_listed(context: &Context, backup: &Snapshot, verified: Option<FilesVerifie
 /// Fails if the storage is unmounted: the empty mount point would otherwise be backed up.
 pub(super) fn mount() -> Result<PathBuf, Error> {
     let hangs = |note: &Note| note.code.ends_with(code::HANGS_SUFFIX);
-    let seen =
-        Retry::new(MOUNT_TIMEOUT, ROUND).until(shared_mount::probe, |seen| !seen.note.as_ref().is_some_and(hangs));
+    let seen = Retry::new(MOUNT_TIMEOUT, PROBE_INTERVAL)
+        .until(shared_mount::probe, |seen| !seen.note.as_ref().is_some_and(hangs));
     // Full storage is still readable.
     let readable = seen.ok
         || seen
             .note
             .as_ref()
             .is_some_and(|note| [code::DISK_FULL, code::DISK_INODES_EXHAUSTED].contains(&note.code.as_str()));
-    shared_mount::mounted()
+    shared_mount::mount_point()
         .filter(|_| readable)
         .ok_or_else(|| unreadable_error(&seen.note.unwrap_or_else(|| Note::new("mount-missing"))))
 }
@@ -106,11 +110,11 @@ pub(super) fn take(
     target.abort_stale_uploads(&context.config.host, now_s());
     // Two backups in the same second would have the same name.
     let taken_s =
-        present.whole.last().filter(|last| last.taken_s == now_s()).map_or_else(now_s, |last| last.taken_s + 1);
+        present.complete.last().filter(|last| last.taken_s == now_s()).map_or_else(now_s, |last| last.taken_s + 1);
     let new = Snapshot { taken_s, host: context.config.host.clone(), cluster: context.cluster_id().to_owned() };
     target.put(&object(&new, BEGUN), b"")?;
     // Counting the files first would take as long as archiving them, so the previous backup is the estimate.
-    let previous = present.whole.last().and_then(|last| verification(context, &present, last));
+    let previous = present.complete.last().and_then(|last| verification(context, &present, last));
     let made = archive(context, &mount, &object(&new, ARCHIVE), previous.map(|it| it.bytes), ensure_current);
     let unmarked = target.remove(&object(&new, BEGUN));
     let missed = made.and_then(|missed| unmarked.map(|()| missed))?;
@@ -160,7 +164,7 @@ fn archive(
         if again.is_empty() {
             break;
         }
-        std::thread::sleep(attempt * ROUND / 4);
+        std::thread::sleep(attempt * PROBE_INTERVAL / 4);
         missed.retain(|complaint| tar::path(complaint).is_none());
         missed.extend(add(top, again, &[])?);
     }
@@ -181,11 +185,11 @@ fn feed(context: &Context, backup: &Snapshot, identity: &Secret, mut tar: Runnin
     let name = object(backup, ARCHIVE);
     let mut input = Counted(tar.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of tar".to_owned()))?);
     let opened = seal::open(context.target.read(&name)?, &name, identity, &mut input);
-    let opened = opened.and_then(|bytes| input.flush().map(|()| bytes).map_err(Broken::Io));
+    let opened = opened.and_then(|bytes| input.flush().map(|()| bytes).map_err(SealError::Io));
     drop(input);
     match (opened, tar::finish_read(tar)) {
         // If tar has stopped reading, its error is the cause.
-        (Ok(_) | Err(Broken::Io(_)), Err(error)) => Err(error),
+        (Ok(_) | Err(SealError::Io(_)), Err(error)) => Err(error),
         (opened, _) => opened.map_err(|error| seal_error(context, &name, error)),
     }
 }
@@ -244,7 +248,7 @@ pub(super) fn restore(
     let (mount, target) = (mount()?, context.target.to_string());
     let note = |code: &str| Error::Noted(Note::new(code).with("backup", name).with("target", &target));
     let backup =
-        present(context)?.whole.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
+        present(context)?.complete.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
     let identity = backup_keys::find_object_key(context, &object(&backup, ARCHIVE), keys)?
         .ok_or_else(|| note("backup-other-key"))?;
     let path = mount.join(under);
@@ -256,7 +260,7 @@ pub(super) fn restore(
     let hidden = mount.join(format!("{UNPACKING}{}", context.config.host));
     // Left by an interrupted restore.
     let _ = fs::remove_dir_all(&hidden);
-    let free = host_system::disk::room(&mount).filter(|disk| disk.size > 0).map(|disk| disk.free);
+    let free = host_system::disk::usage_of_mount(&mount).filter(|disk| disk.size > 0).map(|disk| disk.free);
     if let Some(free) = free.filter(|free| *free < room + RESERVED_BYTES) {
         return Err(Error::Noted(
             Note::new("files-no-room").with("needed", (room + RESERVED_BYTES) >> 20).with("free", free >> 20),

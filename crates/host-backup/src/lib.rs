@@ -59,7 +59,7 @@ use wire::backup::{BackupReply, BackupRequest};
 use wire::etcd::snapshot::EtcdInstance;
 
 /// Handles a request from the CLI. `is_abandoned` reports whether the CLI has disconnected.
-pub fn answer(
+pub fn handle_request(
     request: BackupRequest,
     is_abandoned: &dyn Fn() -> bool,
     ensure_current: StalenessCheck,
@@ -100,8 +100,10 @@ fn answer_with_backups(
         BackupRequest::List => {
             let (mut backups, logs) = (context.backups()?, context.binlogs()?);
             for backup in &mut backups {
-                backup.reaches_s =
-                    backup::reach(&backup.record, &context.own(false).logs_for(&backup.record, logs.clone()));
+                backup.reaches_s = backup::latest_recoverable_time(
+                    &backup.record,
+                    &context.own(false).logs_for(&backup.record, logs.clone()),
+                );
             }
             let binlogs = context.own(false).spans(&logs);
             let [snapshots, of_kubernetes] = EtcdInstance::ALL.map(|of| snapshots::list(&context, of));
@@ -156,14 +158,14 @@ fn answer_with_backups(
             BackupReply::Sets(vec![set])
         }
         BackupRequest::Progress | BackupRequest::Settle | BackupRequest::Publish => {
-            answer(request, is_abandoned, ensure_current)?
+            handle_request(request, is_abandoned, ensure_current)?
         }
     })
 }
 
 /// Adds a completed backup to the history. Failures get there through the probe.
 fn record(note: wire::Note) {
-    host_system::history::notice(wire::history::Topic::Backup, Some("backup"), note);
+    host_system::history::record_event(wire::history::Topic::Backup, Some("backup"), note);
 }
 
 fn now_s() -> i64 {

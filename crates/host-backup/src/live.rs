@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use backup::Maker;
+use backup::BackupCandidate;
 use host_database::agent;
 use host_database::binlogs::is_current;
 use host_database::galera::{self, Membership, Status, writer};
@@ -71,20 +71,20 @@ fn has_successor(status: &replication::Status) -> bool {
 }
 
 /// Whether the local server has the data, and whether clients write to it. Both are false if it is unresponsive.
-pub(super) fn server_state(host: &str) -> Maker {
+pub(super) fn server_state(host: &str) -> BackupCandidate {
     read_server_state(host).unwrap_or_default()
 }
 
-fn read_server_state(host: &str) -> Result<Maker, SessionError> {
+fn read_server_state(host: &str) -> Result<BackupCandidate, SessionError> {
     let mut session = Session::open(Duration::from_secs(2))?;
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? != Some(1) {
         let behind = !is_current(&mut session)? || super::is_diverged();
-        return Ok(Maker { serves: true, writes: session.writable()?, behind });
+        return Ok(BackupCandidate { serves: true, writes: session.writable()?, behind });
     }
     let status = Status::read(&mut session)?;
     let serves = status.primary && status.ready && status.membership == Membership::Synced;
     let row = writer::read(&mut session).ok().flatten();
-    Ok(Maker { serves, writes: row.is_some_and(|r| r.host == host), behind: galera::may_differ() })
+    Ok(BackupCandidate { serves, writes: row.is_some_and(|r| r.host == host), behind: galera::may_differ() })
 }
 
 /// The server's version, such as `10.11.19-MariaDB`.

@@ -10,7 +10,7 @@ use host_database::replication::restore_events;
 use host_database::swap::{self, Swap};
 use host_system::Error;
 use wire::Note;
-use wire::backup::{Load, Piece, Restored};
+use wire::backup::{Load, LoadScope, Restored};
 
 use super::change::{Change, LoadRequest, Move, Outcome, SchemaChange};
 use super::code::Code;
@@ -62,7 +62,7 @@ pub(super) fn load(
 ) -> Result<Restored, Error> {
     let what = display_name(&request.load);
     let prepared = match &request.load.piece {
-        Piece::Tables(list) => tables::prepare(scratch, server, list, request.load.replace)?,
+        LoadScope::Tables(list) => tables::prepare(scratch, server, list, request.load.replace)?,
         schemas => prepare_schemas(scratch, server, &schemas.schemas())?,
     };
     // Switch over only now, when the backup's content can no longer cause a refusal.
@@ -124,7 +124,9 @@ pub(super) fn load(
 /// The display name of what is loaded.
 pub(super) fn display_name(load: &Load) -> String {
     match &load.piece {
-        Piece::Tables(list) => list.iter().map(|t| format!("{}.{}", t.schema, t.under)).collect::<Vec<_>>().join(", "),
+        LoadScope::Tables(list) => {
+            list.iter().map(|t| format!("{}.{}", t.schema, t.under)).collect::<Vec<_>>().join(", ")
+        }
         schemas => schemas.schemas().into_iter().map(|(_, under)| under).collect::<Vec<_>>().join(", "),
     }
 }
@@ -241,7 +243,7 @@ fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &Prepared
 
 /// Fails if the destination is occupied and may not be replaced.
 fn require_vacant(session: &mut Session, load: &Load) -> Result<(), Error> {
-    if let Piece::Tables(list) = &load.piece {
+    if let LoadScope::Tables(list) = &load.piece {
         return tables::require_vacant(session, list, load.replace);
     }
     for (_, under) in load.piece.schemas().into_iter().filter(|_| !load.replace) {

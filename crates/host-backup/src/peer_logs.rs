@@ -3,7 +3,7 @@
 
 use backup::{Binlog, Gap, replay};
 use host_database::agent;
-use host_database::replication::{Donor, Wanted, fetch_logs};
+use host_database::replication::{Donor, LogSelection, fetch_logs};
 use host_etcd::Access;
 use host_system::Error;
 use host_system::tls::Trust;
@@ -45,7 +45,7 @@ pub(super) fn archive_logs(context: &Context) -> Result<Option<i64>, Error> {
     let mut failed = None;
     for (host, address) in hosts {
         let donor = Donor { host: host.clone(), address: (*address, agents.copy_port).into() };
-        let wanted = Wanted { since_s, after: last(host).map(|l| (l.from_s, l.sequence)) };
+        let wanted = LogSelection { since_s, after: last(host).map(|l| (l.from_s, l.sequence)) };
         let mut until_s = last(host).map(|l| l.to_s);
         let fetched = fetch_logs(&donor, &trust, wanted, |log, mut content| {
             let cluster = context.credentials.cluster.clone();

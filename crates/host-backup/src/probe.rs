@@ -4,7 +4,7 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
-use backup::{Freshness, binlogs_late, freshness, stamp};
+use backup::{Freshness, binlogs_late, format_timestamp, freshness};
 use net::probes::ProbeResult;
 use wire::Note;
 use wire::backup::{BackupHistory, BackupStatus, STATUS};
@@ -57,7 +57,7 @@ fn probe_status_file(
     let status = BackupStatus { gone, ..status };
     let seen = evaluate(&status, time::OffsetDateTime::now_utc().unix_timestamp());
     let seen = [Kind::DatabaseBackup, Kind::FilesBackup].into_iter().fold(seen, host_system::transfer::report);
-    let full = directory.filter(|d| is_visible(d) && host_system::disk::full(d));
+    let full = directory.filter(|d| is_visible(d) && host_system::disk::is_full(d));
     let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
     ProbeResult { note: full.or(seen.note.clone()), ..seen }
 }
@@ -68,25 +68,26 @@ fn is_visible(directory: &Path) -> bool {
 
 fn late_snapshots(status: &BackupStatus, binlogs_every_s: u64, now_s: i64) -> Option<Note> {
     let kinds = [("snapshots-late", status.etcd_s), ("kubernetes-snapshots-late", status.kubernetes_s)];
-    let late =
-        |(code, last_s): (_, Option<i64>)| Some((code, backup::snapshot::late(last_s?, binlogs_every_s, now_s)?));
+    let late = |(code, last_s): (_, Option<i64>)| {
+        Some((code, backup::snapshot::overdue_since(last_s?, binlogs_every_s, now_s)?))
+    };
     let (code, at_s) = kinds.into_iter().find_map(late)?;
     let why = status.trouble.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string);
-    Some(Note::new(code).with("at", stamp(at_s)).with("hours", (now_s - at_s) / 3600).with("error", why))
+    Some(Note::new(code).with("at", format_timestamp(at_s)).with("hours", (now_s - at_s) / 3600).with("error", why))
 }
 
 fn late_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> Option<Note> {
     if status.files_history == BackupHistory::Lost {
         return Some(Note::new("files-backups-lost"));
     }
-    let last_s = status.files_s.filter(|last_s| backup::files::late(*last_s, interval_s, now_s))?;
+    let last_s = status.files_s.filter(|last_s| backup::files::is_overdue(*last_s, interval_s, now_s))?;
     let why = status.files_failed.as_ref().map_or_else(|| "-".to_owned(), |failed| failed.why.to_string());
-    Some(Note::new("files-late").with("at", stamp(last_s)).with("error", why))
+    Some(Note::new("files-late").with("at", format_timestamp(last_s)).with("error", why))
 }
 
 fn failed_files(status: &BackupStatus) -> Option<Note> {
     let failed = status.files_failed.as_ref()?;
-    Some(Note::new("files-failed").with("at", stamp(failed.at_s)).with_note("error", &failed.why))
+    Some(Note::new("files-failed").with("at", format_timestamp(failed.at_s)).with_note("error", &failed.why))
 }
 
 fn evaluate_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeResult {
@@ -100,7 +101,7 @@ fn evaluate_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeRe
         .files_s
         .filter(|_| !status.files_awaited)
         .into_iter()
-        .fold(seen, |seen, at_s| seen.reading("files", stamp(at_s)))
+        .fold(seen, |seen, at_s| seen.reading("files", format_timestamp(at_s)))
 }
 
 fn evaluate_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
@@ -111,7 +112,7 @@ fn evaluate_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
     let readings = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s)];
     readings
         .into_iter()
-        .filter_map(|(name, at_s)| Some((name, stamp(at_s?))))
+        .filter_map(|(name, at_s)| Some((name, format_timestamp(at_s?))))
         .fold(seen, |seen, (name, at)| seen.reading(name, at))
 }
 
@@ -130,31 +131,34 @@ fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Op
         _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
         _ if status.database_history == BackupHistory::Lost => ProbeResult::bad(Note::new("backups-lost")),
         Freshness::Fresh if late.is_some() && status.gap_s.is_some() => {
-            ProbeResult::bad(Note::new("backup-binlogs-gap").with("at", stamp(late.unwrap_or_default())))
+            ProbeResult::bad(Note::new("backup-binlogs-gap").with("at", format_timestamp(late.unwrap_or_default())))
         }
         Freshness::Fresh if late.is_some() => {
             let at_s = late.unwrap_or_default();
-            let note = Note::new("backup-binlogs-late").with("at", stamp(at_s)).with("minutes", (now_s - at_s) / 60);
+            let note = Note::new("backup-binlogs-late")
+                .with("at", format_timestamp(at_s))
+                .with("minutes", (now_s - at_s) / 60);
             ProbeResult::bad(note.with("error", why))
         }
         Freshness::Fresh if snapshots.is_some() => ProbeResult { note: snapshots, ..ProbeResult::default() },
         Freshness::Fresh if files.is_some() => ProbeResult { note: files, ..ProbeResult::default() },
         Freshness::Fresh => {
-            let failed =
-                failed.map(|f| Note::new("backup-failed-last").with("at", stamp(f.at_s)).with_note("error", &f.why));
+            let failed = failed.map(|f| {
+                Note::new("backup-failed-last").with("at", format_timestamp(f.at_s)).with_note("error", &f.why)
+            });
             let failed = failed.or_else(|| failed_files(status));
             // If a server restart interrupted the archiving, the next run makes up for it.
             let passing = status.first_trouble && binlogs_every_s.is_some_and(|every_s| every_s <= SHORT_INTERVAL_S);
             ProbeResult { note: status.trouble.clone().filter(|_| !passing).or(failed), ..ProbeResult::good() }
         }
         Freshness::NeverVerified(since_s) => {
-            let made = status.latest_s.map_or_else(|| "-".to_owned(), stamp);
-            let note = Note::new("backup-never-verified").with("since", stamp(since_s)).with("made", made);
+            let made = status.latest_s.map_or_else(|| "-".to_owned(), format_timestamp);
+            let note = Note::new("backup-never-verified").with("since", format_timestamp(since_s)).with("made", made);
             ProbeResult::bad(note.with("error", why_none))
         }
         Freshness::Stale(at_s) => ProbeResult::bad(
             Note::new("backup-stale")
-                .with("at", stamp(at_s))
+                .with("at", format_timestamp(at_s))
                 .with("hours", (now_s - at_s) / 3600)
                 .with("error", why_none),
         ),
@@ -163,7 +167,7 @@ fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Op
     let beside = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s), ("files", status.files_s)];
     for (name, at_s) in readings.into_iter().chain(beside) {
         if let Some(at_s) = at_s {
-            seen = seen.reading(name, stamp(at_s));
+            seen = seen.reading(name, format_timestamp(at_s));
         }
     }
     seen
@@ -237,9 +241,9 @@ mod tests {
 
     #[test]
     fn a_diverged_replica_fails_the_probe_despite_a_recent_backup() {
-        let recent = ProbeResult::good().reading("latest", stamp(990));
+        let recent = ProbeResult::good().reading("latest", format_timestamp(990));
         assert_eq!(fail_if_diverged(recent.clone(), false), recent);
-        let expected = ProbeResult::bad(Note::new("backup-replica-diverged")).reading("latest", stamp(990));
+        let expected = ProbeResult::bad(Note::new("backup-replica-diverged")).reading("latest", format_timestamp(990));
         assert_eq!(fail_if_diverged(recent, true), expected);
     }
 }

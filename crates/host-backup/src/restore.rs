@@ -122,7 +122,7 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     drop(input);
     match (opened, unpacking.end()) {
         // If mbstream fails, the pipe breaks, and its own error is the cause.
-        (Err(seal::Broken::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => return Err(error),
+        (Err(seal::SealError::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => return Err(error),
         (Err(error), _) => return Err(sealing::seal_error(context, &object, error)),
         (Ok(_), ended) => ended?,
     }
@@ -171,8 +171,8 @@ fn gap_error(record: &BackupRecord, until: &Until, gap: Gap) -> Error {
         Gap::None => "backup-no-binlogs",
         Gap::Ends(_) => "backup-gap",
     });
-    let end = if let Gap::Ends(at_s) = gap { backup::written(at_s) } else { String::new() };
-    let note = note.with("backup", &record.name).with("ended", backup::written(record.ended_s)).with("end", end);
+    let end = if let Gap::Ends(at_s) = gap { backup::format_time(at_s) } else { String::new() };
+    let note = note.with("backup", &record.name).with("ended", backup::format_time(record.ended_s)).with("end", end);
     Error::Noted(mark_future_target(note, until, now_s()))
 }
 
@@ -180,7 +180,7 @@ fn gap_error(record: &BackupRecord, until: &Until, gap: Gap) -> Error {
 fn mark_future_target(note: Note, until: &Until, now_s: i64) -> Note {
     match until {
         Until::Time(at_s) if *at_s > now_s => {
-            let target = backup::written(*at_s);
+            let target = backup::format_time(*at_s);
             let example = format!("{}+08:00", target.replace(' ', "T"));
             note.with("when", "future").with("target", target).with("example", example)
         }

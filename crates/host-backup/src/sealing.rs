@@ -2,20 +2,20 @@
 
 use std::io::{self, Write};
 
-use backup::seal::{Broken, Sealer};
+use backup::seal::{SealError, Sealer};
 use host_system::Error;
 
 use super::context::Context;
 
-pub(super) fn seal_error(context: &Context, object: &str, error: Broken) -> Error {
+pub(super) fn seal_error(context: &Context, object: &str, error: SealError) -> Error {
     let note = |code: &str| {
         Error::Noted(wire::Note::new(code).with("object", object).with("target", context.target.to_string()))
     };
     match error {
-        Broken::Io(error) => context.target.failed(&error),
-        Broken::Tampered => note("backup-tampered"),
-        Broken::Identity => note("backup-identity"),
-        Broken::Recipient => note("backup-recipient"),
+        SealError::Io(error) => context.target.failed(&error),
+        SealError::Tampered => note("backup-tampered"),
+        SealError::Identity => note("backup-identity"),
+        SealError::Recipient => note("backup-recipient"),
     }
 }
 

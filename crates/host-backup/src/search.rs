@@ -2,7 +2,7 @@
 
 use std::io::ErrorKind;
 
-use backup::seal::{self, Broken};
+use backup::seal::{self, SealError};
 use backup::search::Search;
 use host_system::Error;
 use secret::Secret;
@@ -39,10 +39,12 @@ pub(super) fn search(
         let sealed = context.target.read(&object)?;
         match search.scan(log, |to| seal::open(sealed, &object, &identity, &mut Counted(to)).map(drop)) {
             Ok(()) => {}
-            Err(Broken::Io(error)) if error.kind() == ErrorKind::InvalidData => {
+            Err(SealError::Io(error)) if error.kind() == ErrorKind::InvalidData => {
                 unreadable.push(Note::new("search-log-damaged").with("object", &object).with("error", error));
             }
-            Err(Broken::Tampered) => unreadable.push(sealing::seal_error(context, &object, Broken::Tampered).note()),
+            Err(SealError::Tampered) => {
+                unreadable.push(sealing::seal_error(context, &object, SealError::Tampered).note())
+            }
             // The target has failed, and would fail for every other log too.
             Err(error) => return Err(sealing::seal_error(context, &object, error)),
         }

@@ -1,6 +1,6 @@
 //! The records of a platform's backup sets at the target.
 
-use backup::sets::{PREFIX, object, of_object, outdated};
+use backup::sets::{PREFIX, object, outdated, parse_object_name};
 use host_system::Error;
 use wire::backup::BackupSet;
 
@@ -13,7 +13,7 @@ const MAX_RECORD_BYTES: u64 = 1 << 20;
 pub(super) fn list(context: &Context) -> Result<Vec<BackupSet>, Error> {
     let mut sets = Vec::new();
     for object in context.target.list(PREFIX)? {
-        let Some((name, cluster)) = of_object(&object) else { continue };
+        let Some((name, cluster)) = parse_object_name(&object) else { continue };
         match serde_json::from_slice::<BackupSet>(&context.target.get(&object, MAX_RECORD_BYTES)?) {
             Ok(set) => {
                 sets.push(BackupSet { name: name.to_owned(), of_another: cluster != context.cluster_id(), ..set })

@@ -17,7 +17,8 @@ use super::{backup_keys, now_s, sealing, sets, status};
 
 /// Every snapshot at the target, oldest first.
 fn list_stored(context: &Context, of: EtcdInstance) -> Result<Vec<Snapshot>, Error> {
-    let mut all: Vec<_> = context.target.list(folder(of))?.iter().filter_map(|o| Snapshot::of_object(of, o)).collect();
+    let mut all: Vec<_> =
+        context.target.list(folder(of))?.iter().filter_map(|o| Snapshot::from_object_name(of, o)).collect();
     all.sort();
     Ok(all)
 }
@@ -45,7 +46,7 @@ fn latest(status: &mut BackupStatus, of: EtcdInstance) -> &mut Option<i64> {
 pub(super) fn take(context: &Context, of: EtcdInstance, at_once: bool) -> Result<(), Error> {
     let (makers, access) = match of {
         EtcdInstance::Cluster => (&context.config.makers, components::etcd_access_of_agent(&context.config.etcd)),
-        EtcdInstance::Kubernetes => (&context.config.masters, host_etcd::of_kubernetes()),
+        EtcdInstance::Kubernetes => (&context.config.masters, host_etcd::kubernetes_access()),
     };
     let has_kubernetes = (of == EtcdInstance::Cluster) == context.config.shared_etcd;
     let asked = !makers.is_empty() && !access.endpoints.is_empty() && (of == EtcdInstance::Cluster || has_kubernetes);
@@ -86,14 +87,14 @@ pub(super) fn take(context: &Context, of: EtcdInstance, at_once: bool) -> Result
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
     sealing::seal_into(context, &new.object(of), &mut stream)?;
     if let Some(pki) = pki {
-        sealing::seal_into(context, &new.authorities(), &mut pki?.expose().as_bytes())?;
+        sealing::seal_into(context, &new.ca_object(), &mut pki?.expose().as_bytes())?;
     }
     super::record(Note::new("history-snapshot").with("name", new.name()));
     let in_sets = if has_kubernetes { sets::parts(context, |set| Some(set.snapshot))? } else { vec![] };
     for old in outdated(config.keep, &present, cluster, now_s).into_iter().filter(|old| !in_sets.contains(&old.name()))
     {
         if has_kubernetes && has_authorities(context, old)? {
-            context.target.remove(&old.authorities())?;
+            context.target.remove(&old.ca_object())?;
         }
         context.target.remove(&old.object(of))?;
     }
@@ -121,7 +122,7 @@ fn authorities() -> Result<Secret, Error> {
 }
 
 fn has_authorities(context: &Context, snapshot: &Snapshot) -> Result<bool, Error> {
-    Ok(context.target.list(folder(EtcdInstance::Kubernetes))?.contains(&snapshot.authorities()))
+    Ok(context.target.list(folder(EtcdInstance::Kubernetes))?.contains(&snapshot.ca_object()))
 }
 
 fn find(context: &Context, of: EtcdInstance, name: &str) -> Result<Snapshot, Error> {
@@ -147,7 +148,7 @@ fn unseal(
 pub fn open(of: EtcdInstance, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let context = Context::load()?;
     let object = find(&context, of, name)?.object(of);
-    host_etcd::snapshot::keep(|file| unseal(&context, (name, &object), identity, file))
+    host_etcd::snapshot::stage(|file| unseal(&context, (name, &object), identity, file))
 }
 
 /// Decrypts the CAs that are stored next to a Kubernetes snapshot.
@@ -161,6 +162,6 @@ pub fn open_pki(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     if !has_authorities(&context, &snapshot)? {
         return Ok(SnapshotReply::Authorities(None));
     }
-    unseal(&context, (name, &snapshot.authorities()), identity, &mut text)?;
+    unseal(&context, (name, &snapshot.ca_object()), identity, &mut text)?;
     Ok(SnapshotReply::Authorities(String::from_utf8(text).ok().map(Secret::new)))
 }

@@ -68,7 +68,7 @@ pub(super) struct Staged {
 impl Staged {
     /// IDs are UTC timestamps, so they sort by age.
     fn at(time_s: i64) -> Self {
-        Self { id: backup::stamp(time_s).chars().filter(char::is_ascii_digit).collect() }
+        Self { id: backup::format_timestamp(time_s).chars().filter(char::is_ascii_digit).collect() }
     }
 
     /// The load that a schema belongs to, according to its name.
@@ -189,7 +189,8 @@ impl HeartbeatGuard {
                 let Some(mut session) = kept.take().or_else(|| live::session().ok()) else { continue };
                 // The mark is in one of the two schemas, or is being moved.
                 let beat = |mark| session.change(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
-                let is_lost = marks.each_ref().map(beat).iter().any(|it| matches!(it, Err(SessionError::Silent(_))));
+                let is_lost =
+                    marks.each_ref().map(beat).iter().any(|it| matches!(it, Err(SessionError::Unresponsive(_))));
                 kept = (!is_lost).then_some(session);
             }
         };
@@ -320,14 +321,15 @@ pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
 
 /// What is being loaded into the live database right now.
 pub fn load_in_progress() -> Option<String> {
-    let loads = Session::open(net::probes::LIMIT).and_then(|mut session| list_loads(&mut session)).unwrap_or_default();
+    let loads =
+        Session::open(net::probes::PROBE_TIMEOUT).and_then(|mut session| list_loads(&mut session)).unwrap_or_default();
     let active = |l: &LoadRecord| l.phase != Phase::Kept && l.silent_s < HEARTBEAT_TIMEOUT.as_secs().cast_signed();
     loads.into_iter().find(active).map(|l| l.what)
 }
 
 /// Reports interrupted loads in the live database. The probe never fails, because the server works.
 pub fn probe_interrupted() -> ProbeResult {
-    let found = Session::open(net::probes::LIMIT)
+    let found = Session::open(net::probes::PROBE_TIMEOUT)
         .and_then(|mut session| Ok((list_loads(&mut session)?, orphans(&mut session)?)));
     // The server's own probes report an unresponsive server.
     let (loads, mut orphaned) = found.unwrap_or_default();

@@ -198,7 +198,7 @@ pub(super) fn prune(context: &Context, proven: bool) -> Result<Vec<String>, Erro
     let whole: Vec<_> = backups.iter().map(|b| b.record.name.as_str()).collect();
     for object in context.target.list("base/")? {
         // This host takes one backup at a time, so any other marker of its own is left from an interruption.
-        if let Some((name, "begun")) = BackupName::of_object(&object)
+        if let Some((name, "begun")) = BackupName::from_object_name(&object)
             && name.host == context.config.host
             && context.target.get(&object, 1 << 10).unwrap_or_default() == context.mark()
         {

@@ -27,7 +27,7 @@ pub fn run_backup_timer() -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
         let maker = live::server_state(&context.config.host);
-        let Some(delay) = backup::patience(&context.config.makers, &context.config.host, maker) else {
+        let Some(delay) = backup::start_delay(&context.config.makers, &context.config.host, maker) else {
             return Ok("the database on this host is not serving; leaving the backup to the other hosts".to_owned());
         };
         std::thread::sleep(delay);
@@ -73,7 +73,7 @@ pub fn run_archive_timer() -> ExitCode {
         }
         Ok(shipped.map_or_else(
             || "the server has no closed binary log to archive".to_owned(),
-            |at_s| format!("binary logs are archived up to {}", backup::stamp(at_s)),
+            |at_s| format!("binary logs are archived up to {}", backup::format_timestamp(at_s)),
         ))
     })
 }

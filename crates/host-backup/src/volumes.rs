@@ -44,7 +44,7 @@ fn replace_in(storage: &Path, now_s: i64) -> Result<Option<PathBuf>, Error> {
     let (staging, live) = (storage.join(STAGED), storage.join(VOLUMES));
     let staged = staging.join(VOLUMES);
     fs::metadata(&staged).map_err(Error::file("cannot inspect", &staged))?;
-    let aside = storage.join(format!("replaced-volumes-{}", backup::stamp(now_s)));
+    let aside = storage.join(format!("replaced-volumes-{}", backup::format_timestamp(now_s)));
     let previous = match fs::rename(&live, &aside) {
         Ok(()) => Some(aside),
         // There never were any, or an interrupted attempt has moved them.

@@ -15,7 +15,7 @@ const REPLY_TIMEOUT: Duration = Duration::from_millis(900);
 /// The agent did not reply, or its reply was unusable.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the agent is not responding at {AGENT_SOCKET}: {0}")]
-pub struct Silent(String);
+pub struct AgentUnavailable(String);
 
 /// This host's replication settings, if it is a member of a replicated database.
 pub fn replication() -> Option<Replication> {
@@ -46,7 +46,7 @@ pub(crate) fn is_behind_maxscale() -> bool {
 }
 
 /// Sends a request to the agent, and waits for the reply.
-pub fn ask(ask: &AgentRequest) -> Result<AgentReply, Silent> {
+pub fn send_request(ask: &AgentRequest) -> Result<AgentReply, AgentUnavailable> {
     let answer = || -> std::io::Result<AgentReply> {
         let mut stream = UnixStream::connect(AGENT_SOCKET)?;
         stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
@@ -58,14 +58,14 @@ pub fn ask(ask: &AgentRequest) -> Result<AgentReply, Silent> {
         BufReader::new(stream).read_line(&mut text)?;
         Ok(serde_json::from_str(&text)?)
     };
-    answer().map_err(|e| Silent(e.to_string()))
+    answer().map_err(|e| AgentUnavailable(e.to_string()))
 }
 
 /// The agent's view of the database.
-pub fn status() -> Result<Status, Silent> {
-    match ask(&AgentRequest::Status {})? {
+pub fn status() -> Result<Status, AgentUnavailable> {
+    match send_request(&AgentRequest::Status {})? {
         AgentReply::Status(status) => Ok(*status),
-        AgentReply::Accepted => Err(Silent("unexpected response type".to_owned())),
-        AgentReply::Refused(note) => Err(Silent(note.to_string())),
+        AgentReply::Accepted => Err(AgentUnavailable("unexpected response type".to_owned())),
+        AgentReply::Refused(note) => Err(AgentUnavailable(note.to_string())),
     }
 }

@@ -65,11 +65,11 @@ enum RetryPolicy {
 impl Client {
     /// Reads the certificates. Connects on the first request.
     pub fn new(access: &Access) -> Result<Self, EtcdError> {
-        Self::beside(access, &EndpointPreference::default())
+        Self::with_preference(access, &EndpointPreference::default())
     }
 
     /// Like [`Self::new`], but shares the endpoint preference with other clients of the same endpoints.
-    pub fn beside(access: &Access, preference: &EndpointPreference) -> Result<Self, EtcdError> {
+    pub fn with_preference(access: &Access, preference: &EndpointPreference) -> Result<Self, EtcdError> {
         let [ca, chain] = [&access.ca, &access.certificate].map(|path| read(path, mtls::certificates));
         let agent = mtls::connect(&ca?, &chain?, read(&access.key, mtls::private_key)?, ATTEMPT_TIMEOUT);
         Ok(Self { agent, endpoints: access.endpoints.clone(), preference: preference.clone() })
@@ -171,7 +171,7 @@ impl Client {
     fn apply_unconditionally(&self, change: Change, deadline: Instant) -> Result<u64, EtcdError> {
         match self.txn(&Txn { compares: vec![], changes: vec![change] }, deadline)? {
             Swap::Done(revision) => Ok(revision),
-            Swap::Changed => Err(EtcdError::Silent("etcd rejected an unconditional transaction".to_owned())),
+            Swap::Changed => Err(EtcdError::Indeterminate("etcd rejected an unconditional transaction".to_owned())),
         }
     }
 
@@ -182,7 +182,7 @@ impl Client {
     }
 
     /// Renews a lease. Returns `false` if it no longer exists.
-    pub fn keep(&self, lease: u64, deadline: Instant) -> Result<bool, EtcdError> {
+    pub fn renew_lease(&self, lease: u64, deadline: Instant) -> Result<bool, EtcdError> {
         self.keep_alive(lease, deadline).map(|ttl| !ttl.is_zero())
     }
 
@@ -197,7 +197,7 @@ impl Client {
     pub fn revoke(&self, lease: u64, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "ID": lease.to_string() });
         match self.request::<Value>("/v3/lease/revoke", &body, RetryPolicy::Safe, deadline) {
-            Err(error) if error.missing() => Ok(()),
+            Err(error) if error.is_not_found() => Ok(()),
             other => other.map(drop),
         }
     }
@@ -268,7 +268,7 @@ impl Client {
                 request.config().timeout_global(None).timeout_recv_response(Some(STREAM_START_TIMEOUT)).build();
             match request.send_json(json!({})) {
                 Ok(response) if response.status().is_success() => return Ok(response.into_body().into_reader()),
-                Ok(response) => last = EtcdError::Silent(format!("{endpoint} answers {}", response.status())),
+                Ok(response) => last = EtcdError::Indeterminate(format!("{endpoint} answers {}", response.status())),
                 Err(error) => last = error.into(),
             }
         }
@@ -301,7 +301,7 @@ impl Client {
 
 /// Parses only the first object of a reply, because keep-alives are answered with a stream.
 fn parse_reply<A: for<'de> Deserialize<'de>>(is_success: bool, text: &str) -> Result<A, EtcdError> {
-    let damaged = |e: serde_json::Error| EtcdError::Silent(format!("cannot parse the response from etcd: {e}"));
+    let damaged = |e: serde_json::Error| EtcdError::Indeterminate(format!("cannot parse the response from etcd: {e}"));
     let first = serde_json::Deserializer::from_str(text).into_iter::<Value>().next();
     let answer = first.unwrap_or(Ok(Value::Null)).map_err(damaged)?;
     match (is_success, answer.get("error")) {
@@ -369,9 +369,9 @@ mod tests {
             parse_reply::<KeepAliveReply>(true, r#"{"error":{"grpc_code":14,"http_code":503,"message":"no leader"}}"#);
         assert_eq!(refused.unwrap_err(), EtcdError::Refused { code: 14, message: "no leader".into() });
         let plain = r#"{"error":"etcdserver: requested lease not found","code":5,"message":"etcdserver: requested lease not found"}"#;
-        assert!(parse_reply::<Value>(false, plain).unwrap_err().missing());
-        assert!(!parse_reply::<Value>(false, "<html>").unwrap_err().untouched());
-        assert!(!parse_reply::<Value>(false, "").unwrap_err().untouched());
+        assert!(parse_reply::<Value>(false, plain).unwrap_err().is_not_found());
+        assert!(!parse_reply::<Value>(false, "<html>").unwrap_err().is_not_applied());
+        assert!(!parse_reply::<Value>(false, "").unwrap_err().is_not_applied());
     }
 
     #[test]
@@ -383,7 +383,7 @@ mod tests {
             preference: EndpointPreference::default(),
         };
         let since = Instant::now();
-        assert!(client.put("a", b"b", since + Duration::from_secs(2)).unwrap_err().untouched());
+        assert!(client.put("a", b"b", since + Duration::from_secs(2)).unwrap_err().is_not_applied());
         assert!(since.elapsed() < Duration::from_millis(300));
     }
 }

@@ -13,10 +13,10 @@ pub enum EtcdError {
     Unsent(String),
     /// The request timed out after it was, or may have been, sent.
     #[error("no answer in time")]
-    Late,
+    TimedOut,
     /// The connection broke during the request, or the reply was unexpected.
     #[error("{0}")]
-    Silent(String),
+    Indeterminate(String),
     /// etcd rejected the request with this gRPC status code.
     #[error("{message}")]
     Refused { code: u64, message: String },
@@ -32,10 +32,10 @@ const EXHAUSTED: u64 = 8;
 
 impl EtcdError {
     /// Whether a change certainly was not made.
-    pub fn untouched(&self) -> bool {
+    pub fn is_not_applied(&self) -> bool {
         match self {
             Self::File { .. } | Self::Unsent(_) => true,
-            Self::Late | Self::Silent(_) => false,
+            Self::TimedOut | Self::Indeterminate(_) => false,
             Self::Refused { code, .. } => NOT_APPLIED_CODES.contains(code),
         }
     }
@@ -43,7 +43,7 @@ impl EtcdError {
     /// Whether another endpoint may succeed, provided that the request is safe to retry.
     pub(super) fn may_succeed_elsewhere(&self) -> bool {
         match self {
-            Self::Unsent(_) | Self::Late | Self::Silent(_) => true,
+            Self::Unsent(_) | Self::TimedOut | Self::Indeterminate(_) => true,
             Self::File { .. } => false,
             Self::Refused { code, .. } => !NOT_APPLIED_CODES.contains(code),
         }
@@ -55,17 +55,17 @@ impl EtcdError {
     }
 
     /// Whether etcd takes no writes at all, since its database has reached its quota.
-    pub fn full(&self) -> bool {
+    pub fn is_quota_exceeded(&self) -> bool {
         matches!(self, Self::Refused { code: EXHAUSTED, message } if message.contains("database space exceeded"))
     }
 
     /// Whether etcd rejects writes because of the CORRUPT alarm.
-    pub fn corrupt(&self) -> bool {
+    pub fn is_corrupt(&self) -> bool {
         matches!(self, Self::Refused { message, .. } if message.contains("corrupt cluster"))
     }
 
     /// Whether the requested object does not exist, such as an expired lease.
-    pub fn missing(&self) -> bool {
+    pub fn is_not_found(&self) -> bool {
         matches!(self, Self::Refused { code: NOT_FOUND, .. })
     }
 }
@@ -75,7 +75,7 @@ impl From<ureq::Error> for EtcdError {
         use ureq::Timeout::{Connect, Resolve};
         match error {
             ureq::Error::Timeout(Connect | Resolve) => Self::Unsent("no connection in time".to_owned()),
-            ureq::Error::Timeout(_) => Self::Late,
+            ureq::Error::Timeout(_) => Self::TimedOut,
             ureq::Error::ConnectionFailed | ureq::Error::HostNotFound => Self::Unsent(error.to_string()),
             ureq::Error::Io(ref e)
                 if matches!(
@@ -89,7 +89,7 @@ impl From<ureq::Error> for EtcdError {
             {
                 Self::Unsent(error.to_string())
             }
-            other => Self::Silent(other.to_string()),
+            other => Self::Indeterminate(other.to_string()),
         }
     }
 }
@@ -101,16 +101,18 @@ mod tests {
     #[test]
     fn only_definite_failures_count_as_not_applied() {
         let refused = |code| EtcdError::Refused { code, message: "no".into() };
-        assert!(EtcdError::Unsent("refused".into()).untouched());
-        assert!(refused(5).untouched() && refused(5).missing() && !refused(5).may_succeed_elsewhere());
-        for unknown in [EtcdError::Late, EtcdError::Silent("reset".into()), refused(14), refused(4), refused(2)] {
-            assert!(!unknown.untouched() && unknown.may_succeed_elsewhere(), "{unknown:?}");
+        assert!(EtcdError::Unsent("refused".into()).is_not_applied());
+        assert!(refused(5).is_not_applied() && refused(5).is_not_found() && !refused(5).may_succeed_elsewhere());
+        for unknown in
+            [EtcdError::TimedOut, EtcdError::Indeterminate("reset".into()), refused(14), refused(4), refused(2)]
+        {
+            assert!(!unknown.is_not_applied() && unknown.may_succeed_elsewhere(), "{unknown:?}");
         }
-        let exhausted = |message: &str| EtcdError::Refused { code: 8, message: message.into() }.full();
+        let exhausted = |message: &str| EtcdError::Refused { code: 8, message: message.into() }.is_quota_exceeded();
         assert!(exhausted("etcdserver: mvcc: database space exceeded") && !exhausted("etcdserver: too many requests"));
         let io = |kind: ErrorKind| EtcdError::from(ureq::Error::Io(kind.into()));
-        assert!(io(ErrorKind::ConnectionRefused).untouched());
-        assert!(!io(ErrorKind::ConnectionReset).untouched());
-        assert!(!EtcdError::from(ureq::Error::Timeout(ureq::Timeout::Global)).untouched());
+        assert!(io(ErrorKind::ConnectionRefused).is_not_applied());
+        assert!(!io(ErrorKind::ConnectionReset).is_not_applied());
+        assert!(!EtcdError::from(ureq::Error::Timeout(ureq::Timeout::Global)).is_not_applied());
     }
 }

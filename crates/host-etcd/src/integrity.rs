@@ -95,7 +95,8 @@ pub fn stopped(unit: &str) -> Result<(), Error> {
         return Ok(());
     }
     let invocation = format!("_SYSTEMD_INVOCATION_ID={}", env::var("INVOCATION_ID").unwrap_or_default());
-    let log = command::run("journalctl", &["-q", "-o", "cat", "-n", "200", &invocation], command::SHORT)?.stdout;
+    let log =
+        command::run("journalctl", &["-q", "-o", "cat", "-n", "200", &invocation], command::DEFAULT_TIMEOUT)?.stdout;
     fatal_message(&log).map_or(Ok(()), |message| quarantine(&member, message))
 }
 
@@ -121,7 +122,7 @@ pub fn monitor(unit: &str) -> Result<(), Error> {
             // A single mismatch may be a race with a compaction.
             Some(Verdict::Outvoted { .. }) => (pause, suspected) = (RETRY_INTERVAL, true),
             // Not at once: at boot, the member may still be waiting for the network.
-            None if pause >= INTERVAL && unit::at_rest(unit) => return Ok(()),
+            None if pause >= INTERVAL && unit::is_stopped(unit) => return Ok(()),
             // Quick retries would keep a slow disk busy.
             None if hashed_large || started.elapsed() >= STARTUP_HASH_TIMEOUT => pause = MAX_INTERVAL,
             None => pause = (pause * 5 / 4).min(INTERVAL),
@@ -175,7 +176,7 @@ fn quarantine(member: &LocalEtcdMember, evidence: &str) -> Result<(), Error> {
     tracing::error!(unit = member.unit, evidence, "stopping the damaged member; `quorate apply` replaces its data");
     // Stop the member even if its disk rejects the marker.
     let marked = store::replace(&member.damage_marker, evidence.as_bytes(), 0o644);
-    command::succeed("systemctl", &["stop", "--no-block", member.unit], command::SHORT).and(marked)
+    command::succeed("systemctl", &["stop", "--no-block", member.unit], command::DEFAULT_TIMEOUT).and(marked)
 }
 
 /// The verdict if one is possible now, and whether a large database was hashed for it.

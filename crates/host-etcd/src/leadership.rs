@@ -51,7 +51,7 @@ fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), EtcdError> {
     client.transfer_leadership(&successor.id, Instant::now() + TRANSFER_TIMEOUT)?;
     tracing::info!(to = successor.name, "transferred etcd leadership away from this impaired host");
     let note = Note::new("network-etcd-leader").with("successor", &successor.name);
-    history::notice_repair(None, note.with_note("fault", &impairment.note()));
+    history::record_repair(None, note.with_note("fault", &impairment.note()));
     Ok(())
 }
 

@@ -33,12 +33,12 @@ fn settings() -> String {
 }
 
 /// Access to this host's own member, for root.
-pub fn own() -> Access {
+pub fn local_access() -> Access {
     components::etcd_access(&[components::etcd_own_address(&settings())])
 }
 
 /// Access to the local member of the Kubernetes etcd, on a control plane node.
-pub fn of_kubernetes() -> Access {
+pub fn kubernetes_access() -> Access {
     components::kube_etcd_access(&[([127, 0, 0, 1], components::places::KUBE_ETCD_PORTS[0]).into()])
 }
 

@@ -65,7 +65,7 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
             match members.iter().find(|m| m.name == name) {
                 Some(member) if member.learner => client.promote(&member.id, request_deadline()),
                 Some(_) => Ok(()),
-                None => Err(EtcdError::Silent("the member has not started yet".to_owned())),
+                None => Err(EtcdError::Indeterminate("the member has not started yet".to_owned())),
             }
         })
         .and_then(|()| allow_for_catching_up(unit, false)),

@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use components::{ETCD_CORRUPT, ETCD_FULL};
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::facts::EtcdMember;
 use wire::{NOT_JOINED, Note, reading};
 
@@ -57,7 +57,7 @@ pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> Prob
 }
 
 fn probe_member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
-    let deadline = Instant::now() + LIMIT;
+    let deadline = Instant::now() + PROBE_TIMEOUT;
     let client = match client(access) {
         Ok(client) => client,
         Err(error) => return ProbeResult::bad(note(&error, address)),
@@ -83,11 +83,11 @@ fn probe_member(address: SocketAddr, access: &Access, expected: &[String]) -> Pr
             Err(error) => ProbeResult::bad(note(&error, address)),
         },
         Err(_) if status.leaderless() => ProbeResult::bad(Note::new("etcd-no-leader")),
-        Err(EtcdError::Late) => ProbeResult::bad(Note::new("etcd-no-quorum")),
-        Err(error) if error.full() => {
+        Err(EtcdError::TimedOut) => ProbeResult::bad(Note::new("etcd-no-quorum")),
+        Err(error) if error.is_quota_exceeded() => {
             alarm(Note::new("etcd-full").with("address", address)).reading(ETCD_FULL.reading, 1)
         }
-        Err(error) if error.corrupt() => alarm(Note::new("etcd-corrupt")).reading(ETCD_CORRUPT.reading, 1),
+        Err(error) if error.is_corrupt() => alarm(Note::new("etcd-corrupt")).reading(ETCD_CORRUPT.reading, 1),
         Err(error) => ProbeResult::bad(note(&error, address)),
     };
     if seen.ok {
@@ -128,7 +128,7 @@ fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
 fn note(error: &EtcdError, address: SocketAddr) -> Note {
     match error {
         EtcdError::File { .. } => Note::new("etcd-certificate").with("error", error),
-        EtcdError::Unsent(_) | EtcdError::Late | EtcdError::Silent(_) => {
+        EtcdError::Unsent(_) | EtcdError::TimedOut | EtcdError::Indeterminate(_) => {
             Note::new("etcd-silent").with("address", address).with("error", error).with(UNIT, "etcd")
         }
         EtcdError::Refused { message, .. } => {

@@ -15,7 +15,7 @@ const LARGE_BYTES: u64 = 32 << 20;
 
 /// Compacts the history, then defragments one member at a time. Compaction alone leaves the values in free pages.
 pub fn purge_history(shared: bool) -> Result<(), Error> {
-    let access = if shared { super::own() } else { super::of_kubernetes() };
+    let access = if shared { super::local_access() } else { super::kubernetes_access() };
     let failed = |member: &str, error: EtcdError| {
         Error::Noted(Note::new("kubernetes-purge-failed").with("member", member).with("error", error))
     };

@@ -28,10 +28,10 @@ pub(crate) fn start_redirected(
     let direct: Vec<_> = access.endpoints.iter().map(SocketAddr::to_string).collect();
     let environment = format!("HTTPS_PROXY=http://{proxy}\nNO_PROXY={}\n", direct.join(","));
     file::write_flag(flag, &environment)?;
-    command::succeed("systemctl", &["start", "--no-block", unit], command::SHORT)?;
+    command::succeed("systemctl", &["start", "--no-block", unit], command::DEFAULT_TIMEOUT)?;
     retry_change(name, START_TIMEOUT, || {
         let published = client.members(request_deadline()).and_then(|members| {
-            let unnamed = || EtcdError::Silent("the member has not published its name yet".to_owned());
+            let unnamed = || EtcdError::Indeterminate("the member has not published its name yet".to_owned());
             members.iter().any(|member| member.name == name).then_some(()).ok_or_else(unnamed)
         });
         if published.is_err() && !flag.exists() {
@@ -79,7 +79,7 @@ pub(crate) fn rename_host(
     if txn.changes.is_empty() || matches!(client.txn(&txn, request_deadline())?, Swap::Done(_)) {
         return Ok(());
     }
-    Err(EtcdError::Silent("the host's keys changed during the update".to_owned()))
+    Err(EtcdError::Indeterminate("the host's keys changed during the update".to_owned()))
 }
 
 /// `None` unless the JSON document has the former name at this pointer.

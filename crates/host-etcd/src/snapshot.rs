@@ -12,7 +12,7 @@ use backup::snapshot::SnapshotVerifier;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use host_system::Error;
-use host_system::command::{Running, SHORT, succeed};
+use host_system::command::{DEFAULT_TIMEOUT, Running, succeed};
 use serde::Deserialize;
 use ureq::BodyReader;
 use wire::etcd::snapshot::SnapshotReply;
@@ -79,7 +79,7 @@ impl Read for Stream {
                     self.proof.update(&piece);
                     self.piece = io::Cursor::new(piece);
                 }
-                None if self.proof.clone().is_whole() => return Ok(0),
+                None if self.proof.clone().is_intact() => return Ok(0),
                 None => {
                     return Err(io::Error::new(
                         io::ErrorKind::UnexpectedEof,
@@ -97,7 +97,7 @@ fn staging_path() -> PathBuf {
 }
 
 /// Stages a snapshot on this host until [`remove_staged`] is called.
-pub fn keep(write: impl FnOnce(&mut fs::File) -> Result<(), Error>) -> Result<SnapshotReply, Error> {
+pub fn stage(write: impl FnOnce(&mut fs::File) -> Result<(), Error>) -> Result<SnapshotReply, Error> {
     remove_orphans();
     let path = staging_path();
     let mut file = open(&path, true)?;
@@ -109,7 +109,7 @@ pub fn keep(write: impl FnOnce(&mut fs::File) -> Result<(), Error>) -> Result<Sn
 pub fn take(client: &Client) -> Result<SnapshotReply, Error> {
     let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new("snapshot-failed").with("error", error));
     let mut stream = client.snapshot().map_err(|error| failed(&error))?;
-    let mut reply = keep(|file| io::copy(&mut stream, file).map(drop).map_err(|error| failed(&error)))?;
+    let mut reply = stage(|file| io::copy(&mut stream, file).map(drop).map_err(|error| failed(&error)))?;
     // Only a warning: this may be the last copy.
     if let SnapshotReply::Kept { warning, .. } = &mut reply {
         *warning = is_suspect(client).unwrap_or(false).then(corrupt_alarm);
@@ -210,7 +210,7 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
         &invalidation,
     ];
     Running::start(&tool, &arguments.concat(), &[("ETCDCTL_API", "3")], Stdio::null(), Stdio::null())?.end()?;
-    succeed("chown", &["--recursive", "etcd:etcd", &to], SHORT).map(drop)
+    succeed("chown", &["--recursive", "etcd:etcd", &to], DEFAULT_TIMEOUT).map(drop)
 }
 
 /// Kubernetes controllers resume their watches at the last revision that they saw. A higher, compacted revision makes them
@@ -219,9 +219,9 @@ fn revision_bump(data: &Path, tool: &str, snapshot: &str) -> Option<u128> {
     if data != Path::new(components::places::KUBE_ETCD_DATA) {
         return None;
     }
-    let help = succeed(tool, &["snapshot", "restore", "--help"], SHORT).ok()?;
+    let help = succeed(tool, &["snapshot", "restore", "--help"], DEFAULT_TIMEOUT).ok()?;
     help.stdout.contains("--bump-revision").then(|| {
-        let status = succeed(tool, &["snapshot", "status", "--write-out=json", snapshot], SHORT).ok();
+        let status = succeed(tool, &["snapshot", "status", "--write-out=json", snapshot], DEFAULT_TIMEOUT).ok();
         let revision =
             status.and_then(|it| serde_json::from_str::<serde_json::Value>(&it.stdout).ok()?["revision"].as_u64());
         bump_towards_clock(revision.unwrap_or(0), SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default())
@@ -238,7 +238,7 @@ fn restore_tool(data: &Path) -> String {
     let of_kubernetes = data == Path::new(components::places::KUBE_ETCD_DATA);
     match host_system::upstream::configured_etcd().filter(|_| of_kubernetes) {
         Some(version) => format!("{}/etcdutl", wire::upstream::Project::Etcd.directory(&version)),
-        None if succeed("etcdutl", &["version"], SHORT).is_ok() => "etcdutl".to_owned(),
+        None if succeed("etcdutl", &["version"], DEFAULT_TIMEOUT).is_ok() => "etcdutl".to_owned(),
         None => "etcdctl".to_owned(),
     }
 }

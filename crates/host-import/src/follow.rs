@@ -87,7 +87,9 @@ impl Follower {
                 Err(FollowError::LogLost(error.message))
             }
             Some(Err(error)) => Err(source::error(error).into()),
-            None => Err(source::error(SessionError::Silent("the server closed the connection".to_owned())).into()),
+            None => {
+                Err(source::error(SessionError::Unresponsive("the server closed the connection".to_owned())).into())
+            }
         }
     }
 }
@@ -272,7 +274,7 @@ impl Run<'_> {
         for table in &new {
             tracing::info!(%table, "the table is stale until it is synchronized");
         }
-        let stale = &self.stale | &import::connected(&self.plan, new);
+        let stale = &self.stale | &import::connected_tables(&self.plan, new);
         self.save_stale(stale)
     }
 

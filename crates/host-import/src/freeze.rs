@@ -68,7 +68,7 @@ impl Settings {
 /// Names the privileges that the cutover needs, unless the source is unreachable.
 fn freeze_error(cause: SessionError) -> Error {
     match cause {
-        SessionError::Silent(_) => source::error(cause),
+        SessionError::Unresponsive(_) => source::error(cause),
         cause => Error::Noted(Note::new("import-job-cannot-freeze").with("error", cause)),
     }
 }

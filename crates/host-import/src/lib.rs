@@ -28,7 +28,7 @@ use host_database::copy::target;
 pub use host_database::copy::target::Target;
 pub use publish::{has_begun, publish};
 pub use rehearsal::rehearse;
-pub use requests::{answer, answer_for, plan};
+pub use requests::{handle_request, handle_request_for, plan};
 pub use staging::{Staging, remove as remove_staging};
 pub use unit::uninstall as uninstall_worker;
 pub use worker::{run as run_worker, serve};

@@ -116,7 +116,7 @@ impl Run<'_> {
         let rehearse = rehearse || objects(&plan) != objects(&self.plan);
 
         // A recreated table is empty, so the record must show that first.
-        let stale = &(&self.stale | &import::connected(&plan, stale)) & &tables;
+        let stale = &(&self.stale | &import::connected_tables(&plan, stale)) & &tables;
         self.set_complete(stale.is_empty() && self.job.is_complete)?;
         self.save_stale(stale)?;
         record::write(&mut self.session, self.token, PLAN, &plan)?;
@@ -179,7 +179,7 @@ impl Run<'_> {
     /// Leaves these tables, and those connected to them, to the pause.
     pub fn defer(&mut self, tables: impl IntoIterator<Item = TableId>) -> Result<(), Error> {
         let all = self.job.status.deferred.iter().cloned().chain(tables).filter(|id| self.tables.contains(id));
-        self.job.status.deferred = import::connected(&self.plan, all).into_iter().collect();
+        self.job.status.deferred = import::connected_tables(&self.plan, all).into_iter().collect();
         self.estimate_downtime();
         self.save()
     }

@@ -54,7 +54,7 @@ fn with_scratch_server(target: &Target, plan: &Plan) -> Result<Vec<Finding>, Err
     turn.lock().map_err(Error::file("cannot lock", LOCK))?;
     let instance = Instance::claim("rehearsal")?;
     let needed = BASE_BYTES + plan.check.tables as u64 * TABLE_BYTES;
-    if disk::room(directory).is_some_and(|disk| disk.free < needed) {
+    if disk::usage_of_mount(directory).is_some_and(|disk| disk.free < needed) {
         let note = Note::new("import-check-scratch-space").with("directory", directory.display());
         return Err(Error::Noted(note.with("needed", needed >> 20)));
     }

@@ -13,9 +13,11 @@ use crate::target::Target;
 use crate::{catalog, load, record, rehearsal, source, unit};
 
 /// `is_abandoned` reports whether the CLI has disconnected.
-pub fn answer(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -> Result<ImportReply, Error> {
+pub fn handle_request(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -> Result<ImportReply, Error> {
     let target = Target::local()?;
-    let ImportRequest::Check { origin, options } = &request else { return answer_for(&target, request, is_abandoned) };
+    let ImportRequest::Check { origin, options } = &request else {
+        return handle_request_for(&target, request, is_abandoned);
+    };
     let plan = plan(&target, origin, options)?;
     let rehearsed = rehearsal::rehearse_locally(&target, &plan);
     let mut check = plan.check;
@@ -25,7 +27,7 @@ pub fn answer(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -> Result
 }
 
 /// For any server. Its check omits the rehearsal, which needs a database host.
-pub fn answer_for(
+pub fn handle_request_for(
     target: &Target,
     request: ImportRequest,
     is_abandoned: &dyn Fn() -> bool,
@@ -75,7 +77,7 @@ pub fn plan(target: &Target, origin: &Origin, options: &Options) -> Result<Plan,
 fn begin(target: &Target, origin: &Origin, options: Options, plan: &Plan) -> Result<(), Error> {
     crate::refresh::require_no_errors(plan)?;
     let (source, is_dump) = match origin {
-        Origin::Server(server) => (server.place(), false),
+        Origin::Server(server) => (server.host_port(), false),
         Origin::Dump { name, .. } => (name.clone(), true),
     };
     let mut session = target.open()?;
@@ -86,7 +88,7 @@ fn begin(target: &Target, origin: &Origin, options: Options, plan: &Plan) -> Res
         source,
         is_dump,
         schemas: plan.check.schemas.clone(),
-        deferred: import::connected(plan, plan.check.deferred.clone()).into_iter().collect(),
+        deferred: import::connected_tables(plan, plan.check.deferred.clone()).into_iter().collect(),
         downtime_seconds: plan.check.downtime_seconds,
         login_warnings: import::login_warnings(&plan.check),
         ..Status::default()

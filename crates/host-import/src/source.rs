@@ -67,12 +67,12 @@ fn login_error(server: &ExternalServer, error: &ExternalError) -> Error {
         }
         ExternalError::TlsHandshake(why) => Note::new("import-job-source-tls").with("error", why),
         ExternalError::Certificate { .. } => {
-            let note = error.note(&server.place(), &server.user);
+            let note = error.note(&server.host_port(), &server.user);
             note.with("ca-file", "--ca-file").with("verify-ca", "--tls verify-ca")
         }
         ExternalError::TlsNotOffered if server.verify.is_some() => Note::new("import-source-unverifiable"),
         ExternalError::TlsNotOffered => Note::new("import-job-source-no-tls"),
-        ExternalError::AuthPlugin(_) => error.note(&server.place(), &server.user),
+        ExternalError::AuthPlugin(_) => error.note(&server.host_port(), &server.user),
     };
     Error::Noted(note)
 }
@@ -80,7 +80,7 @@ fn login_error(server: &ExternalServer, error: &ExternalError) -> Error {
 /// Attributes a failed statement to the source. `?` alone would blame the local server.
 pub(crate) fn error(cause: impl Into<SessionError>) -> Error {
     Error::Noted(match cause.into() {
-        SessionError::Silent(why) => Note::new(UNREACHABLE).with("error", why),
+        SessionError::Unresponsive(why) => Note::new(UNREACHABLE).with("error", why),
         cause => Note::new("import-job-source-error").with("error", cause),
     })
 }

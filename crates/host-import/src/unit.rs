@@ -66,7 +66,7 @@ pub fn uninstall() -> Result<(), Error> {
 fn stop() -> Result<(), Error> {
     if path().exists() && systemd::unit(IMPORT_UNIT).active != "inactive" {
         unit::systemctl("stop", IMPORT_UNIT)?;
-        command::run("systemctl", &["reset-failed", IMPORT_UNIT], command::SHORT)?;
+        command::run("systemctl", &["reset-failed", IMPORT_UNIT], command::DEFAULT_TIMEOUT)?;
     }
     Ok(())
 }

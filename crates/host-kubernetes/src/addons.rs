@@ -8,7 +8,7 @@ use host_system::{Error, command};
 use net::kubernetes::Api;
 use serde_json::json;
 use wire::Note;
-use wire::kubernetes::{ADMINS, Addons, Master, Roles};
+use wire::kubernetes::{ADMINS, Addons, ControlPlaneNode, Roles};
 
 use super::api::node_path;
 use super::control_plane::ControlPlaneRecord;
@@ -62,12 +62,13 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
     let apply_roles =
         || retry_until(TIMEOUT, || nodes.iter().try_for_each(|(name, roles)| set_roles(&api, name, *roles)));
     let record = serde_json::to_string(addons).unwrap_or_default();
-    let before = retry_until(TIMEOUT, || api.written(ADDONS_RECORD))?;
+    let before = retry_until(TIMEOUT, || api.read_config_map(ADDONS_RECORD))?;
     if before.as_ref() == Some(&record) {
         return apply_roles().map(|()| spread_dns(&api, ready));
     }
     // An older kubeadm would downgrade the add-ons.
-    let has_all = |master: &Master| addons.kubeadm.lines().all(|line| master.kubeadm.lines().any(|it| it == line));
+    let has_all =
+        |master: &ControlPlaneNode| addons.kubeadm.lines().all(|line| master.kubeadm.lines().any(|it| it == line));
     let master = ControlPlaneRecord::load().map(|written| written.master).filter(has_all);
     let master = master.ok_or_else(|| Error::Noted(Note::new("kubernetes-master-first")))?;
     let file = state_file("kubeadm.yaml");
@@ -112,7 +113,7 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
         });
         pods().and(rest.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     })?;
-    retry_until(TIMEOUT, || api.write(ADDONS_RECORD, &record))
+    retry_until(TIMEOUT, || api.write_config_map(ADDONS_RECORD, &record))
 }
 
 /// kube-proxy reads the endpoint from its ConfigMap only when it starts. `before` is the record of the previous add-ons.
@@ -124,7 +125,7 @@ fn restart_proxies(api: &Api, before: Option<&str>, addons: &Addons) -> Result<(
     if before.is_none_or(|before| endpoint(&before) == endpoint(addons)) {
         return Ok(());
     }
-    api.ask("DELETE", "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-proxy", None, &[]).map(drop)
+    api.request("DELETE", "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-proxy", None, &[]).map(drop)
 }
 
 #[cfg(test)]

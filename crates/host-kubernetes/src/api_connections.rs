@@ -60,7 +60,7 @@ fn reset(server: SocketAddr) -> Result<(), Error> {
     let (address, port) = (server.ip().to_string(), server.port().to_string());
     let arguments = ["--delete", "-p", "tcp", "--dst-nat", "--reply-src", &address, "--reply-port-src", &port];
     // The exit code is also 1 if no entry matches.
-    command::run("conntrack", &arguments, command::SHORT).map(drop)
+    command::run("conntrack", &arguments, command::DEFAULT_TIMEOUT).map(drop)
 }
 
 #[cfg(test)]

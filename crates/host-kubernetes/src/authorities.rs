@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use host_system::Error;
 use net::hash;
-use net::kubernetes::{Api, MAPS};
+use net::kubernetes::{Api, SYSTEM_CONFIG_MAPS};
 use pki::Intermediate;
 use pki::kubernetes::{find_ca_by_key, valid_until};
 use secret::Secret;
@@ -43,19 +43,22 @@ pub(super) fn current(leaf: &str, stem: &str) -> Option<OffsetDateTime> {
 }
 
 fn certificates(text: &str) -> BTreeSet<String> {
-    pki::each(text).map(|one| one.split_whitespace().collect::<String>()).filter(|one| !one.is_empty()).collect()
+    pki::split_certificates(text)
+        .map(|one| one.split_whitespace().collect::<String>())
+        .filter(|one| !one.is_empty())
+        .collect()
 }
 
 /// A fingerprint of the trusted CAs and the service account keys.
 pub(super) fn stamp() -> String {
     let all: String =
         AUTHORITIES.into_iter().flat_map(|stem| certificates(&trusted(stem))).chain(read(SIGNING[1])).collect();
-    hash::of(all.as_bytes()).hex().to_owned()
+    hash::digest_bytes(all.as_bytes()).hex().to_owned()
 }
 
 /// Whether the ConfigMap still lists a retired CA. API servers add CAs to it, but remove only expired ones.
 pub(super) fn are_retired_published(api: &Api) -> Result<bool, Note> {
-    let map = api.get(&format!("{MAPS}/{PUBLISHED}"))?.unwrap_or_default();
+    let map = api.get(&format!("{SYSTEM_CONFIG_MAPS}/{PUBLISHED}"))?.unwrap_or_default();
     let more = |(key, stem): (&str, &str)| {
         !certificates(map["data"][key].as_str().unwrap_or_default()).is_subset(&certificates(&trusted(stem)))
     };
@@ -65,5 +68,5 @@ pub(super) fn are_retired_published(api: &Api) -> Result<bool, Note> {
 /// Must run after all API servers have restarted, or one of them would publish the retired CAs again.
 pub(super) fn unpublish_retired(api: &Api) -> Result<(), Error> {
     let data: serde_json::Map<_, _> = KEYS.into_iter().map(|(key, stem)| (key.into(), trusted(stem).into())).collect();
-    retry_until(API_TIMEOUT, || api.merge(&format!("{MAPS}/{PUBLISHED}"), &json!({ "data": data })))
+    retry_until(API_TIMEOUT, || api.merge(&format!("{SYSTEM_CONFIG_MAPS}/{PUBLISHED}"), &json!({ "data": data })))
 }

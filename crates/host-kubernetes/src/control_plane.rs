@@ -13,7 +13,7 @@ use secret::Secret;
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 use wire::encryption::{EncryptionFacts, WriteKey};
-use wire::kubernetes::{AUDIT_LOGS, CURRENT, KUBELET, Master};
+use wire::kubernetes::{AUDIT_LOGS, CURRENT, ControlPlaneNode, KUBELET};
 use wire::{Note, code};
 
 use super::api::{kubelet_version, node_path};
@@ -45,7 +45,7 @@ const KUBELET_RESYNC_TIME: Duration = Duration::from_secs(6);
 /// The control plane configuration that was last written on this node.
 #[derive(Serialize, Deserialize)]
 pub(super) struct ControlPlaneRecord {
-    pub master: Master,
+    pub master: ControlPlaneNode,
     /// By pod, as kubeadm rendered them.
     manifests: BTreeMap<String, String>,
     /// The revision that was seen to run.
@@ -81,7 +81,7 @@ fn with_revision_label(manifest: &str, revision: &str) -> String {
     manifest.replacen("\n  labels:\n", &format!("\n  labels:\n    {REVISION}: {revision}\n"), 1)
 }
 
-fn is_renewal_due(master: &Master, now: OffsetDateTime) -> bool {
+fn is_renewal_due(master: &ControlPlaneNode, now: OffsetDateTime) -> bool {
     credentials::remaining_validity(master, now) < RENEW_BEFORE || !credentials::are_current(master)
 }
 
@@ -94,7 +94,7 @@ impl ControlPlaneRecord {
         let all = self.manifests.values().chain(&self.roots).chain(&self.authorities);
         let all = all.chain(self.master.files.values()).chain(&self.keys).chain(&self.write_key);
         let all = all.cloned().collect::<String>() + &credentials::stamp();
-        format!("r{:.16}", net::hash::of(all.as_bytes()).hex())
+        format!("r{:.16}", net::hash::digest_bytes(all.as_bytes()).hex())
     }
 
     /// Whether the pods were started with the current certificates.
@@ -197,7 +197,7 @@ impl ControlPlaneRecord {
         }
     }
 
-    fn remove_files_unused_by(&self, other: &Master) {
+    fn remove_files_unused_by(&self, other: &ControlPlaneNode) {
         for path in self.master.files.keys().filter(|path| !other.files.contains_key(*path)) {
             let _ = fs::remove_file(path);
         }
@@ -212,11 +212,11 @@ pub(super) fn lock_control_plane() -> Result<File, Error> {
 }
 
 /// Runs `kubeadm config validate`. A release that the run has yet to install is checked by the step that uses it.
-pub fn validate_configuration(master: &Master) -> Result<(), Error> {
+pub fn validate_configuration(master: &ControlPlaneNode) -> Result<(), Error> {
     let program = release::kubeadm(&master.version);
     let words = [program.as_str(), "config", "validate", "--config", "/dev/stdin"].map(str::to_owned);
     // Without a kubeadm that runs, the step fails when it renders the manifests.
-    let output = command::of_list(&words, Some(&Secret::new(master.kubeadm.clone())), command::SHORT);
+    let output = command::run_argv(&words, Some(&Secret::new(master.kubeadm.clone())), command::DEFAULT_TIMEOUT);
     let Some(output) = output.ok().filter(|output| !output.success) else { return Ok(()) };
     let errors = output.stderr.lines().filter(|line| !line.starts_with("To see the stack trace"));
     let reason: Vec<_> = errors.map(net::sanitize_line).collect();
@@ -225,7 +225,7 @@ pub fn validate_configuration(master: &Master) -> Result<(), Error> {
 }
 
 /// Renders the manifests under a separate root, or kubeadm would write into the directory that the kubelet watches.
-fn render_manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
+fn render_manifests(master: &ControlPlaneNode) -> Result<BTreeMap<String, String>, Error> {
     let root = state_file("kubeadm");
     let inside = |path: &Path| root.join(path.strip_prefix("/").unwrap_or(path));
     let _ = fs::remove_dir_all(&root);
@@ -235,7 +235,7 @@ fn render_manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> 
     write_if_changed(&root.join("kubeadm.yaml"), master.kubeadm.as_bytes(), 0o644)?;
     let words =
         ["init", "phase", "control-plane", "all", "--config", "/kubeadm.yaml", "--rootfs", &root.to_string_lossy()];
-    command::succeed(&release::kubeadm(&master.version), &words, command::SHORT)?;
+    command::succeed(&release::kubeadm(&master.version), &words, command::DEFAULT_TIMEOUT)?;
     let made = |pod: &str| {
         let path = inside(&manifest(pod));
         Ok((pod.to_owned(), fs::read_to_string(&path).map_err(Error::file("cannot read", path))?))
@@ -244,7 +244,7 @@ fn render_manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> 
 }
 
 /// Prepares manifests and certificates without starting the pods.
-fn prepare(master: &Master, write_key: &WriteKey) -> Result<ControlPlaneRecord, Error> {
+fn prepare(master: &ControlPlaneNode, write_key: &WriteKey) -> Result<ControlPlaneRecord, Error> {
     static_pod::check_mounts(&master.mounts).map_err(Error::Noted)?;
     let (write_key, before) = (encryption::resolve(write_key)?, ControlPlaneRecord::load());
     let (manifests, now) = (render_manifests(master)?, OffsetDateTime::now_utc());
@@ -272,18 +272,18 @@ fn prepare(master: &Master, write_key: &WriteKey) -> Result<ControlPlaneRecord, 
 }
 
 /// Replaces the configuration of a stopped control plane. The former one is no fallback: its address is gone.
-pub(super) fn replace_stopped(master: &Master) -> Result<(), Error> {
+pub(super) fn replace_stopped(master: &ControlPlaneNode) -> Result<(), Error> {
     let _lock = lock_control_plane()?;
     let Some(before) = ControlPlaneRecord::load() else { return Ok(()) };
     let write_key = before.write_key.map_or(WriteKey::Plaintext, WriteKey::Named);
     write(&record_path(), &ControlPlaneRecord { has_run: true, fallback: None, ..prepare(master, &write_key)? })
 }
 
-pub(super) fn apply(master: &Master, write_key: &WriteKey) -> Result<(), Error> {
+pub(super) fn apply(master: &ControlPlaneNode, write_key: &WriteKey) -> Result<(), Error> {
     let _lock = lock_control_plane()?;
     let record = prepare(master, write_key)?;
     let bootstraps =
-        ControlPlaneRecord::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
+        ControlPlaneRecord::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).check_ready().is_err();
     let first_key = record.write_key.clone().filter(|_| *write_key == WriteKey::Current);
     record.start()?;
     if let Some(key) = first_key {
@@ -293,7 +293,7 @@ pub(super) fn apply(master: &Master, write_key: &WriteKey) -> Result<(), Error> 
     if bootstraps { systemctl("restart", KUBELET) } else { Ok(()) }
 }
 
-pub(super) fn join(master: &Master) -> Result<(), Error> {
+pub(super) fn join(master: &ControlPlaneNode) -> Result<(), Error> {
     let (_lock, name) = (lock_control_plane()?, super::settings()?.name);
     prepare(master, &WriteKey::Current)?.install_manifests()?;
     retry_until(JOIN_TIMEOUT, || {

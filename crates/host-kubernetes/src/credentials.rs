@@ -8,12 +8,12 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use host_system::Error;
 use net::hash;
-use pki::kubernetes::{Holder, issue, issue_member, valid_until};
+use pki::kubernetes::{Subject, issue, issue_member, valid_until};
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
 use wire::Note;
 use wire::kubernetes::{
-    CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, ETCD_CERTIFICATES, FRONT_PROXY_CA, Master, PKI, SERVER_SIGNER,
+    CA, CLIENT_CA, CLIENT_SIGNER, ControlPlaneNode, ETCD_CA, ETCD_CERTIFICATES, FRONT_PROXY_CA, PKI, SERVER_SIGNER,
 };
 
 use super::authorities::{current, issuer, trusted};
@@ -70,11 +70,11 @@ pub(super) fn files() -> Vec<PathBuf> {
 
 /// A fingerprint of the generated files.
 pub(super) fn stamp() -> String {
-    hash::of(files().iter().map(text).collect::<String>().as_bytes()).hex().chars().take(16).collect()
+    hash::digest_bytes(files().iter().map(text).collect::<String>().as_bytes()).hex().chars().take(16).collect()
 }
 
 /// The certificates, each with its CA. A certificate without its key counts as missing.
-fn leaves(master: &Master) -> Vec<(String, &'static str)> {
+fn leaves(master: &ControlPlaneNode) -> Vec<(String, &'static str)> {
     let pairs = PAIRS
         .iter()
         .map(|(stem, by, ..)| (if file(stem, "key").exists() { text(file(stem, "crt")) } else { String::new() }, *by));
@@ -85,19 +85,19 @@ fn leaves(master: &Master) -> Vec<(String, &'static str)> {
 
 /// The time until the first certificate expires, or zero if one is missing or untrusted. A certificate that expires
 /// with its CA is ignored, because a renewal would not extend it.
-pub(super) fn remaining_validity(master: &Master, now: OffsetDateTime) -> Duration {
+pub(super) fn remaining_validity(master: &ControlPlaneNode, now: OffsetDateTime) -> Duration {
     let left = |(leaf, stem): (String, &str)| {
         let under = |by: &str| {
             let until = valid_until(&leaf, by)?;
             Some(if Some(until) == valid_until(by, by) { Duration::MAX } else { until - now })
         };
-        pki::each(&trusted(stem)).find_map(under).unwrap_or_default()
+        pki::split_certificates(&trusted(stem)).find_map(under).unwrap_or_default()
     };
     leaves(master).into_iter().map(left).min().unwrap_or_default()
 }
 
 /// Whether all certificates are from the current CAs, and the kubeconfigs list exactly the trusted server CAs.
-pub(super) fn are_current(master: &Master) -> bool {
+pub(super) fn are_current(master: &ControlPlaneNode) -> bool {
     let servers = format!(" {}\n", STANDARD.encode(trusted(CA)));
     signers().iter().all(|(path, _)| path.exists())
         && CONFIGS.iter().all(|(path, ..)| text(path).contains(&servers))
@@ -109,18 +109,18 @@ pub(super) fn issue_error(error: pki::Error) -> Error {
 }
 
 /// Fingerprints of the CAs of a shared etcd. An API server reads them only at startup.
-pub(super) fn roots(master: &Master) -> BTreeSet<String> {
+pub(super) fn roots(master: &ControlPlaneNode) -> BTreeSet<String> {
     let file = if master.shares_etcd() { text(components::etcd_access(&[]).ca) } else { String::new() };
     let each = file.split("-----END").filter_map(|piece| piece.split_once("-----BEGIN"));
-    each.map(|(_, one)| hash::of(one.as_bytes()).hex().to_owned()).collect()
+    each.map(|(_, one)| hash::digest_bytes(one.as_bytes()).hex().to_owned()).collect()
 }
 
-fn renew_member(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
+fn renew_member(master: &ControlPlaneNode, now: OffsetDateTime) -> Result<(), Error> {
     let key = Secret::new(text(member("key")));
     let names = (master.etcd_subjects.first().map_or("", String::as_str), &master.etcd_subjects[..]);
     let issued = issue_member(&issuer(ETCD_CA), names, Some(&key), now).map_err(issue_error)?;
     // Only `apply` repairs this key. Until then nothing is renewed, because the renewal would be due again at once.
-    if !pki::fits(&issued.chain, &key) {
+    if !pki::key_matches(&issued.chain, &key) {
         return Err(Error::Noted(Note::new("kubernetes-certificate").with("error", member("key").display())));
     }
     // etcd reads it for each connection.
@@ -128,13 +128,14 @@ fn renew_member(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
 }
 
 /// Reissues all certificates.
-pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
+pub(super) fn renew(master: &ControlPlaneNode, now: OffsetDateTime) -> Result<(), Error> {
     if !master.shares_etcd() {
         renew_member(master, now)?;
     }
     for (stem, by, user, group) in PAIRS {
         let subjects = if stem == "apiserver" { &master.subjects[..] } else { &[] };
-        let (holder, key) = (Holder { subjects, ..Holder::client(user, group) }, Secret::new(text(file(stem, "key"))));
+        let (holder, key) =
+            (Subject { subjects, ..Subject::client(user, group) }, Secret::new(text(file(stem, "key"))));
         let issued = issue(&issuer(by), holder, Some(&key), now).map_err(issue_error)?;
         write_if_changed(&file(stem, "key"), issued.key.expose().as_bytes(), 0o600)?;
         write_if_changed(&file(stem, "crt"), issued.chain.as_bytes(), 0o644)?;
@@ -144,7 +145,7 @@ pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
         write_if_changed(&path, format!("{}{}", by.certificate, by.key.expose()).as_bytes(), 0o600)?;
     }
     for (path, user, group) in CONFIGS {
-        let issued = issue(&clients, Holder::client(user, group), None, now).map_err(issue_error)?;
+        let issued = issue(&clients, Subject::client(user, group), None, now).map_err(issue_error)?;
         // A controller must not be newer than its API server, so it uses only the local one.
         let server = if path == ADMIN { master.endpoint.clone() } else { master.address.to_string() };
         let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));

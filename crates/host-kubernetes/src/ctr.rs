@@ -18,17 +18,17 @@ fn arguments<'a>(words: &[&'a str]) -> Vec<&'a str> {
 
 /// The output of a command, or `None` if it failed.
 pub(super) fn output(words: &[&str]) -> Option<String> {
-    command::succeed("ctr", &arguments(words), command::SHORT).ok().map(|output| output.stdout)
+    command::succeed("ctr", &arguments(words), command::DEFAULT_TIMEOUT).ok().map(|output| output.stdout)
 }
 
 /// Whatever a command printed, even if it failed. Cleanup must continue without containerd.
 pub(super) fn best_effort(words: &[&str]) -> String {
-    command::run("ctr", &arguments(words), command::SHORT).map(|output| output.stdout).unwrap_or_default()
+    command::run("ctr", &arguments(words), command::DEFAULT_TIMEOUT).map(|output| output.stdout).unwrap_or_default()
 }
 
 /// The output of `ctr tasks`.
 pub(super) fn tasks(words: &[&str]) -> Result<String, Error> {
-    Ok(command::succeed("ctr", &arguments(&[&["tasks"], words].concat()), command::SHORT)?.stdout)
+    Ok(command::succeed("ctr", &arguments(&[&["tasks"], words].concat()), command::DEFAULT_TIMEOUT)?.stdout)
 }
 
 /// The output of `ctr images`, with the proxy settings and the time limit of a pull.
@@ -47,5 +47,5 @@ pub(super) fn images(words: &[&str], password: Option<&Secret>) -> Result<String
 }
 
 pub(super) fn version() -> Result<String, Error> {
-    Ok(command::succeed("ctr", &["--version"], command::SHORT)?.stdout)
+    Ok(command::succeed("ctr", &["--version"], command::DEFAULT_TIMEOUT)?.stdout)
 }

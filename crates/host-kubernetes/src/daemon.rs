@@ -26,7 +26,7 @@ const RENEW_BEFORE: time::Duration = time::Duration::days(90);
 /// With less validity left, a renewal does not wait for other nodes.
 const URGENT_RENEW_BEFORE: time::Duration = time::Duration::days(1);
 /// Control plane nodes restart one at a time.
-const RENEWAL_LEASE: Lease = Lease { name: "quorate-renewal", lasts_ms: 600_000 };
+const RENEWAL_LEASE: Lease = Lease { name: "quorate-renewal", duration_ms: 600_000 };
 
 /// Returns when the binary is replaced, so that systemd starts the new one. `run_delegated_probes` gets its own thread.
 pub fn run_daemon(run_delegated_probes: fn()) {
@@ -90,7 +90,7 @@ fn route_changes(node: &Node, listed: &str) -> String {
 }
 
 fn run_with_input(words: [&str; 3], input: String) -> Result<(), Error> {
-    let output = command::of_list(&words.map(str::to_owned), Some(&Secret::new(input)), command::SHORT)?;
+    let output = command::run_argv(&words.map(str::to_owned), Some(&Secret::new(input)), command::DEFAULT_TIMEOUT)?;
     let failed = || Error::Command {
         program: words.join(" "),
         outcome: "failed".to_owned(),
@@ -103,14 +103,14 @@ fn run_with_input(words: [&str; 3], input: String) -> Result<(), Error> {
 fn maintain_network(node: &Node) -> Result<(), Error> {
     // Without a release, Kubernetes is being uninstalled.
     let Some(pods) = node.pods.as_ref().filter(|_| super::release::current().is_some()) else { return Ok(()) };
-    if !command::run("nft", &["list", "table", "ip", TABLE], command::SHORT)?.success {
+    if !command::run("nft", &["list", "table", "ip", TABLE], command::DEFAULT_TIMEOUT)?.success {
         let rule = format!("ip saddr {pods} ip daddr != {pods} masquerade");
         run_with_input(
             ["nft", "--file", "-"],
             format!("table ip {TABLE} {{\nchain out {{\ntype nat hook postrouting priority 101\n{rule}\n}}\n}}\n"),
         )?;
     }
-    let listed = command::succeed("ip", &["route", "show", "proto", PROTOCOL], command::SHORT)?.stdout;
+    let listed = command::succeed("ip", &["route", "show", "proto", PROTOCOL], command::DEFAULT_TIMEOUT)?.stdout;
     match route_changes(node, &listed) {
         none if none.is_empty() => Ok(()),
         some => run_with_input(["ip", "-batch", "-"], some),
@@ -118,14 +118,15 @@ fn maintain_network(node: &Node) -> Result<(), Error> {
 }
 
 fn acquire_renewal_lease(node: &Node) -> Result<(), Note> {
-    let other = RENEWAL_LEASE.take(&api::admin_client()?, &node.name)?;
+    let other = RENEWAL_LEASE.acquire(&api::admin_client()?, &node.name)?;
     other.map_or(Ok(()), |master| Err(Note::new("kubernetes-turn").with("master", master)))
 }
 
 fn maintain_certificates(node: &Node) -> Result<(), Error> {
     let left = |record: &ControlPlaneRecord| credentials::remaining_validity(&record.master, OffsetDateTime::now_utc());
     // A run that rotates the root CA restarts the etcd members, and then the control planes under its own guard.
-    let idle = || host_system::lock::look(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
+    let idle =
+        || host_system::lock::read_status(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
     let due = |record: &ControlPlaneRecord| {
         left(record) < RENEW_BEFORE || !record.runs() || (!record.has_current_trust() && idle())
     };
@@ -142,7 +143,8 @@ fn maintain_certificates(node: &Node) -> Result<(), Error> {
         tracing::info!("completing an interrupted change of the control plane");
         return record.start();
     }
-    let others = || node.other_masters.iter().try_for_each(|other| api::anonymous(*other, ROUND_INTERVAL).ready());
+    let others =
+        || node.other_masters.iter().try_for_each(|other| api::anonymous(*other, ROUND_INTERVAL).check_ready());
     let turn = match others().and_then(|()| acquire_renewal_lease(node)) {
         Err(why) if left(&record) >= URGENT_RENEW_BEFORE => return Err(Error::Noted(why)),
         turn => turn.ok(),
@@ -153,7 +155,7 @@ fn maintain_certificates(node: &Node) -> Result<(), Error> {
     tracing::info!("restarting the control plane to load its new certificates");
     record.start()?;
     if turn.is_some() {
-        api::admin_client().and_then(|api| RENEWAL_LEASE.end(&api)).map_err(Error::Noted)?;
+        api::admin_client().and_then(|api| RENEWAL_LEASE.release(&api)).map_err(Error::Noted)?;
     }
     Ok(())
 }

@@ -30,7 +30,7 @@ pub(super) fn check_dns(api: &Api) -> Result<(), Note> {
 
 /// Not ok if no API server responds. Has a note if CoreDNS is missing, or wants pods and has no ready one.
 pub(super) fn probe() -> ProbeResult {
-    let coredns = api::admin(BALANCER, probes::LIMIT).and_then(|api| api.get(COREDNS));
+    let coredns = api::admin(BALANCER, probes::PROBE_TIMEOUT).and_then(|api| api.get(COREDNS));
     coredns.map_or_else(ProbeResult::bad, |deployment| dns_result(deployment.as_ref()))
 }
 

@@ -87,10 +87,13 @@ mod tests {
         let fetch = || download(from.to_str().unwrap(), &to).map_err(|error| error.to_string());
         fs::write(&from, "program").unwrap();
         assert!(fetch().unwrap_err().contains(".sha256"));
-        fs::write(from.with_extension("sha256"), hash::of(b"another").hex()).unwrap();
-        assert!(fetch().unwrap_err().contains(hash::of(b"program").hex()) && !to.exists());
-        fs::write(from.with_extension("sha256"), format!("{}  kubelet\r\n", hash::of(b"program").hex().to_uppercase()))
-            .unwrap();
+        fs::write(from.with_extension("sha256"), hash::digest_bytes(b"another").hex()).unwrap();
+        assert!(fetch().unwrap_err().contains(hash::digest_bytes(b"program").hex()) && !to.exists());
+        fs::write(
+            from.with_extension("sha256"),
+            format!("{}  kubelet\r\n", hash::digest_bytes(b"program").hex().to_uppercase()),
+        )
+        .unwrap();
         assert_eq!((fetch(), fs::read_to_string(&to).unwrap().as_str()), (Ok(()), "program"));
     }
 }

@@ -24,7 +24,7 @@ pub fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
         "deleteOptions": { "preconditions": { "uid": pod["metadata"]["uid"] } },
     });
     let path = format!("/api/v1/namespaces/{namespace}/pods/{name}/eviction");
-    Ok(api.ask("POST", &path, Some(("json", &eviction)), &[404, 409, 429])?.is_some())
+    Ok(api.request("POST", &path, Some(("json", &eviction)), &[404, 409, 429])?.is_some())
 }
 
 /// Cordons or uncordons the node.
@@ -78,5 +78,5 @@ pub(super) fn remove_node(node: &str) -> Result<(), Error> {
         }
         evict(&api, node, limit).inspect_err(|_| drop(cordon(&api, node, seen["spec"]["unschedulable"] == true)))?;
     }
-    retry_until(API_TIMEOUT, || api.ask("DELETE", &node_path(node), None, &[404])).map(drop)
+    retry_until(API_TIMEOUT, || api.request("DELETE", &node_path(node), None, &[404])).map(drop)
 }

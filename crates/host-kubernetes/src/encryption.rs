@@ -96,14 +96,14 @@ pub(super) fn is_configured(write_key: Option<&str>) -> bool {
 }
 
 pub(super) fn recorded_key(api: &Api) -> Result<Option<String>, Note> {
-    api.written(RECORD)
+    api.read_config_map(RECORD)
 }
 
 /// A cluster that is encrypted from its first start needs no rewrite. One with add-ons has data from an earlier deployment.
 pub(super) fn record_new_cluster(address: SocketAddr, key: &str) {
     let record = || {
         let api = api::admin(address, Duration::from_secs(5))?;
-        if api.written(ADDONS_RECORD)?.is_some() { Ok(()) } else { api.write(RECORD, key) }
+        if api.read_config_map(ADDONS_RECORD)?.is_some() { Ok(()) } else { api.write_config_map(RECORD, key) }
     };
     // Without the record, the next pass rewrites the Secrets.
     if let Err(error) = retry_until(API_TIMEOUT, record) {

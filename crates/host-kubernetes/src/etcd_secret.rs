@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use host_system::Error;
 use net::kubernetes::Api;
-use pki::kubernetes::{AUTHORITY_DAYS, Holder, issue};
+use pki::kubernetes::{AUTHORITY_DAYS, Subject, issue};
 use serde_json::{Value, json};
 use time::OffsetDateTime;
 use wire::Note;
@@ -45,7 +45,7 @@ fn dependent_pods(api: &Api) -> Result<Option<Outdated>, Note> {
 /// Whether the Secret needs no new certificate. One that Quorate does not manage is never replaced.
 pub(super) fn is_current(secret: &Value) -> bool {
     let certificate = file(secret, "cert-file");
-    let fits = pki::fits(&certificate, &secret::Secret::new(file(secret, "key-file")));
+    let fits = pki::key_matches(&certificate, &secret::Secret::new(file(secret, "key-file")));
     let works = file(secret, "ca-file") == trusted(ETCD_CA) && current(&certificate, ETCD_CA).is_some() && fits;
     works || secret["metadata"]["labels"][MANAGED_BY] != "quorate"
 }
@@ -61,7 +61,7 @@ pub(super) fn clear_outdated(api: &Api) -> Result<(), Note> {
 pub(super) fn issue_secret() -> Result<(), Error> {
     let ([space, name], api) = (ETCD_SECRET, api::admin_client().map_err(Error::Noted)?);
     // The platform's pods read it once and would miss a renewal, so it is valid for as long as its CA.
-    let holder = Holder { days: AUTHORITY_DAYS, ..Holder::client(name, None) };
+    let holder = Subject { days: AUTHORITY_DAYS, ..Subject::client(name, None) };
     let issued = issue(&issuer(ETCD_CA), holder, None, OffsetDateTime::now_utc()).map_err(issue_error)?;
     let [ca, certificate, key] =
         [&trusted(ETCD_CA), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));

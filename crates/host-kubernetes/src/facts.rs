@@ -58,7 +58,7 @@ pub fn facts() -> NodeFacts {
 }
 
 fn api_facts(api: &Api) -> Result<ApiFacts, Note> {
-    let addons = api.written(ADDONS_RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
+    let addons = api.read_config_map(ADDONS_RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
     let (secret, rollout) = (etcd_secret::read(api)?, tokens::TokenRollout::read(api)?);
     let (storage_classes, own_classes) = volumes::classes(api)?;
     let mut facts = ApiFacts {

@@ -7,7 +7,7 @@ use net::{sanitize_line, web};
 use wire::Note;
 
 pub(super) fn check_component(program: &str, port: u16) -> Result<(), Note> {
-    let error_text = match web::page(&format!("https://127.0.0.1:{port}/healthz")) {
+    let error_text = match web::fetch_page_unverified(&format!("https://127.0.0.1:{port}/healthz")) {
         Ok((200, _)) => return Ok(()),
         Ok((_, page)) => page,
         Err(error) => error.to_string(),

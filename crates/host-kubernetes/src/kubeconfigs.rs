@@ -44,7 +44,7 @@ fn id(binding: &Value) -> &str {
 
 fn delete(api: &Api, binding: &Value) -> Result<(), Note> {
     let path = format!("{}/{}", collection(binding["metadata"]["namespace"].as_str()), name(binding)[1]);
-    api.ask("DELETE", &path, None, &[404]).map(drop)
+    api.request("DELETE", &path, None, &[404]).map(drop)
 }
 
 fn grant_of(binding: &Value) -> Option<AccessGrant> {
@@ -54,7 +54,7 @@ fn grant_of(binding: &Value) -> Option<AccessGrant> {
 /// Whether its certificate has not expired, and is from a CA that the API servers accept.
 fn is_valid(binding: &Value) -> bool {
     let certificate = binding["metadata"]["annotations"][CERTIFICATE].as_str().unwrap_or_default();
-    let until = pki::each(&authorities::trusted(CLIENT_CA)).find_map(|ca| valid_until(certificate, ca));
+    let until = pki::split_certificates(&authorities::trusted(CLIENT_CA)).find_map(|ca| valid_until(certificate, ca));
     until.is_some_and(|until| until > OffsetDateTime::now_utc())
 }
 
@@ -77,7 +77,7 @@ fn create(api: &Api, grant: &AccessGrant, certificate: &str) -> Result<(), Note>
         "subjects": [{ "apiGroup": RBAC, "kind": "Group", "name": grant.group() }],
     });
     // The binding exists already if another node created it and its answer was lost.
-    api.ask("POST", &collection(grant.namespace.as_deref()), Some(("json", &binding)), &[409]).map(drop)
+    api.request("POST", &collection(grant.namespace.as_deref()), Some(("json", &binding)), &[409]).map(drop)
 }
 
 fn delete_revoked(api: &Api, ids: &[String]) -> Result<(), Note> {

@@ -1,23 +1,23 @@
 //! A lease that lets one control plane node act at a time. A ConfigMap records its holder.
 
-use net::kubernetes::{Api, MAPS};
+use net::kubernetes::{Api, SYSTEM_CONFIG_MAPS};
 use serde_json::{Value, json};
 use wire::Note;
 
 pub struct Lease {
     pub name: &'static str,
     /// After this time another node may take it over.
-    pub lasts_ms: i64,
+    pub duration_ms: i64,
 }
 
 impl Lease {
     fn path(&self) -> String {
-        format!("{MAPS}/{}", self.name)
+        format!("{SYSTEM_CONFIG_MAPS}/{}", self.name)
     }
 
     fn is_current(&self, held: &Value) -> bool {
         let since = held["data"]["since"].as_str().and_then(|since| since.parse::<i64>().ok()).unwrap_or(0);
-        (host_system::clock::now_ms() - since).abs() < self.lasts_ms
+        (host_system::clock::now_ms() - since).abs() < self.duration_ms
     }
 
     /// The current holder.
@@ -27,10 +27,10 @@ impl Lease {
     }
 
     /// Acquires or renews the lease. Returns the other holder if that fails.
-    pub fn take(&self, api: &Api, master: &str) -> Result<Option<String>, Note> {
+    pub fn acquire(&self, api: &Api, master: &str) -> Result<Option<String>, Note> {
         let data = json!({ "master": master, "since": host_system::clock::now_ms().to_string() });
         let own = json!({ "metadata": { "name": self.name }, "data": data });
-        if api.ask("POST", MAPS, Some(("json", &own)), &[409])?.is_some() {
+        if api.request("POST", SYSTEM_CONFIG_MAPS, Some(("json", &own)), &[409])?.is_some() {
             return Ok(None);
         }
         let Some(mut held) = api.get(&self.path())? else { return Ok(Some("-".to_owned())) };
@@ -40,10 +40,10 @@ impl Lease {
         }
         // The update has the version that was read, so only one node can take over.
         held["data"] = data;
-        Ok(api.ask("PUT", &self.path(), Some(("json", &held)), &[409])?.is_none().then_some(holder))
+        Ok(api.request("PUT", &self.path(), Some(("json", &held)), &[409])?.is_none().then_some(holder))
     }
 
-    pub fn end(&self, api: &Api) -> Result<(), Note> {
-        api.ask("DELETE", &self.path(), None, &[404]).map(drop)
+    pub fn release(&self, api: &Api) -> Result<(), Note> {
+        api.request("DELETE", &self.path(), None, &[404]).map(drop)
     }
 }

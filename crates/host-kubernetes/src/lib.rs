@@ -55,7 +55,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use host_system::Error;
-use host_system::json_file::{configured, read};
+use host_system::json_file::{read, read_required};
 use host_system::store::replace;
 use retry::Retry;
 use serde::Serialize;
@@ -121,7 +121,7 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
 }
 
 fn settings() -> Result<Node, Error> {
-    configured(Path::new(SETTINGS))
+    read_required(Path::new(SETTINGS))
 }
 
 /// This host's name in Kubernetes.

@@ -17,7 +17,7 @@ fn prefer_same_node(api: &Api, service: &str) -> Result<(), Note> {
     }
     let patch = json!({ "spec": { "trafficDistribution": "PreferSameNode" } });
     // Kubernetes before 1.34 rejects the value, or ignores the field.
-    api.ask("PATCH", service, Some(("merge-patch+json", &patch)), &[404, 422]).map(drop)
+    api.request("PATCH", service, Some(("merge-patch+json", &patch)), &[404, 422]).map(drop)
 }
 
 /// Applies the preference to the Services of a namespace and to DNS, and gives DNS a replica for each of three nodes.

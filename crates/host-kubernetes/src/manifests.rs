@@ -62,7 +62,7 @@ fn attempt(batch: &ManifestBatch, dry_run: bool) -> Result<Option<Note>, Error> 
     let dry_run = if dry_run { "--dry-run=server" } else { "--dry-run=none" };
     let words = [&kubectl, "apply", "--server-side", "--force-conflicts", "--field-manager=quorate", dry_run];
     let words = words.into_iter().chain(["--kubeconfig", credentials::ADMIN, "--filename", "-"]).map(str::to_owned);
-    let output = command::of_list(&words.collect::<Vec<_>>(), Some(&Secret::new(batch.text.clone())), APPLY_TIMEOUT)?;
+    let output = command::run_argv(&words.collect::<Vec<_>>(), Some(&Secret::new(batch.text.clone())), APPLY_TIMEOUT)?;
     match (!output.success).then(|| rejection(batch, &output.stderr)) {
         Some((note, true)) => Err(Error::Noted(note)),
         other => Ok(other.map(|(note, _)| note)),

@@ -3,7 +3,7 @@
 //! Until the plugin is ready, only host-network pods can start, and the plugin's own pod is one of them.
 
 use net::kubernetes::Api;
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use net::sanitize_line;
 use serde_json::Value;
 use wire::Note;
@@ -17,7 +17,7 @@ const NORMAL_REASONS: [&str; 3] = ["ContainerCreating", "PodInitializing", "Comp
 /// Fails only if such a pod is found on this node. Other probes report an unreachable API.
 pub(super) fn probe() -> ProbeResult {
     let find = || {
-        let (node_name, api) = (settings().ok()?.name, api::node(Some(LIMIT)).ok()?);
+        let (node_name, api) = (settings().ok()?.name, api::node(Some(PROBE_TIMEOUT)).ok()?);
         let node = api.get(&node_path(&node_name)).ok()??;
         diagnose(&api, &node_name, &node)
     };

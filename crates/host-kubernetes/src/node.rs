@@ -144,7 +144,8 @@ fn object(name: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Value {
 pub(super) fn register(name: &str, endpoint: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Result<(), Error> {
     let node = object(name, roles, taints);
     let api = api::node_at(endpoint).map_err(Error::Noted)?;
-    let registered = retry_until(REGISTER_TIMEOUT, || api.ask("POST", "/api/v1/nodes", Some(("json", &node)), &[409]));
+    let registered =
+        retry_until(REGISTER_TIMEOUT, || api.request("POST", "/api/v1/nodes", Some(("json", &node)), &[409]));
     let note = |why: Error| Note::new("kubernetes-not-joined").with("endpoint", endpoint).with_note("why", &why.note());
     registered.map(drop).map_err(|why| Error::Noted(note(why)))
 }
@@ -181,7 +182,7 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
 /// server is stopped gracefully first, and the step waits until the new kubelet has restarted it.
 fn restart_on_control_plane(node: &Node, record: &ControlPlaneRecord) -> Result<(), Error> {
     let _lock = control_plane::lock_control_plane()?;
-    let ready = |address: &SocketAddr| api::anonymous(*address, Duration::from_secs(5)).ready();
+    let ready = |address: &SocketAddr| api::anonymous(*address, Duration::from_secs(5)).check_ready();
     retry_until(START_TIMEOUT, || node.other_masters.iter().map(ready).reduce(Result::or).unwrap_or(Ok(())))?;
     crate::heartbeat::stop_kubelet()?;
     let ended = stop::stop_api_server();
@@ -214,7 +215,7 @@ pub(super) fn uncordon_after_maintenance(node: &str, timeout: Option<Duration>) 
 
 /// Whether the host has left maintenance, but the node is not uncordoned yet.
 pub(super) fn maintenance_is_over(node: &str) -> bool {
-    CordonReason::Maintenance.is_active() && !host_system::maintenance::maintained().has(node)
+    CordonReason::Maintenance.is_active() && !host_system::maintenance::current_list().has(node)
 }
 
 #[cfg(test)]

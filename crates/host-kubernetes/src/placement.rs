@@ -26,7 +26,7 @@ pub fn read(source: &Source) -> Reading {
     match &source.access {
         Access::Own => {
             let api = api::admin(BALANCER, PAGE_TIMEOUT)?;
-            collect(source, deadline, &|path| Ok(api.ask("GET", path, None, &[])?.unwrap_or_default())).map(Some)
+            collect(source, deadline, &|path| Ok(api.request("GET", path, None, &[])?.unwrap_or_default())).map(Some)
         }
         Access::Kubectl { programs, kubeconfigs } => {
             let exists = |path: &&String| Path::new(path).exists();

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use components::kubernetes::BALANCER;
 use net::kubernetes::Api;
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use net::sanitize_line;
 use retry::Retry;
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ const LIFE_S: i64 = 60;
 
 /// Not ok if no API server is ready. Has a note if scheduling fails.
 pub(super) fn probe(image: &str) -> ProbeResult {
-    let api = match api::admin(BALANCER, LIMIT).and_then(|api| api.ready().map(|()| api)) {
+    let api = match api::admin(BALANCER, PROBE_TIMEOUT).and_then(|api| api.check_ready().map(|()| api)) {
         Ok(api) => api,
         Err(why) => return ProbeResult::bad(why),
     };
@@ -57,14 +57,14 @@ fn pod(image: &str, now_s: i64) -> Value {
 }
 
 fn schedule(api: &Api, image: &str) -> Result<Option<Note>, Note> {
-    let retry = Retry::new(LIMIT * 3 / 4, Duration::from_millis(20));
+    let retry = Retry::new(PROBE_TIMEOUT * 3 / 4, Duration::from_millis(20));
     let now_s = host_system::clock::now_ms() / 1000;
-    let mut pod = api.ask("POST", PODS, Some(("json", &pod(image, now_s))), &[])?.unwrap_or_default();
+    let mut pod = api.request("POST", PODS, Some(("json", &pod(image, now_s))), &[])?.unwrap_or_default();
     let path = format!("{PODS}/{}", pod["metadata"]["name"].as_str().unwrap_or("-"));
     while pod["spec"]["nodeName"].is_null() && retry.pause() {
         pod = api.get(&path).ok().flatten().unwrap_or(pod);
     }
-    api.ask("DELETE", &path, None, &[404])?;
+    api.request("DELETE", &path, None, &[404])?;
     let _ = api.send("DELETE", &format!("{PODS}?labelSelector={LABEL}%3C{}", now_s - LIFE_S), None);
     let message =
         pod["status"]["conditions"][0]["message"].as_str().map_or_else(|| "Pending".to_owned(), sanitize_line);

@@ -7,7 +7,7 @@ use std::time::Duration;
 use std::{fs, thread};
 
 use host_system::{Error, netns};
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use serde_json::Value;
 use wire::Note;
 use wire::kubernetes::{DNS_UNANSWERED, NO_PROBE_POD, PEERS_REACHED, PEERS_UNREACHED};
@@ -30,7 +30,7 @@ type Pods = BTreeMap<String, IpAddr>;
 
 /// The note is for the alert, which cannot compare nodes. `status` uses the readings.
 pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeResult, Note> {
-    let (node, api) = (settings().map_err(|error| error.note())?.name, api::node(Some(LIMIT))?);
+    let (node, api) = (settings().map_err(|error| error.note())?.name, api::node(Some(PROBE_TIMEOUT))?);
     let endpoints = |service: &str| {
         let found = api.get(&format!("/api/v1/namespaces/kube-system/endpoints/{service}"))?;
         Ok::<_, Note>(ready_pods(&found.unwrap_or_default()))

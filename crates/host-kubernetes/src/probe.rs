@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use net::kubernetes::Api;
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use net::sanitize_line;
 use wire::Note;
 use wire::kubernetes::{Check, KUBELET, KUBELET_VERSION};
@@ -59,19 +59,19 @@ fn serves(address: SocketAddr) -> Result<(), Note> {
             *last = Some((api, Instant::now()));
             return Ok(());
         }
-        Ok(answer) => (api.refused("/readyz", &answer), only_etcd(&answer.1)),
-        Err(error) => (api.silent(&error), matches!(error, ureq::Error::Timeout(_))),
+        Ok(answer) => (api.status_error("/readyz", &answer), only_etcd(&answer.1)),
+        Err(error) => (api.unreachable_error(&error), matches!(error, ureq::Error::Timeout(_))),
     };
     *last = last.take().filter(|(_, when)| waits && when.elapsed() < ELECTION_GRACE_PERIOD);
     if last.is_some() { Ok(()) } else { Err(why) }
 }
 
 fn writes(address: SocketAddr) -> Result<(), Note> {
-    let api = api::admin(address, LIMIT)?;
-    api.ready()?;
+    let api = api::admin(address, PROBE_TIMEOUT)?;
+    api.check_ready()?;
     // A node keeps its name, but not necessarily its address.
     let node = settings().map_err(|error| error.note())?.name;
-    api.write(&format!("quorate-probe-{node}"), &host_system::clock::now_ms().to_string())
+    api.write_config_map(&format!("quorate-probe-{node}"), &host_system::clock::now_ms().to_string())
 }
 
 fn kubelet_stable(address: SocketAddr) -> Result<(), Note> {
@@ -88,7 +88,7 @@ fn kubelet_stable(address: SocketAddr) -> Result<(), Note> {
 
 fn ready() -> Result<ProbeResult, Note> {
     let name = settings().map_err(|error| error.note())?.name;
-    let api = api::node(Some(LIMIT))?;
+    let api = api::node(Some(PROBE_TIMEOUT))?;
     match api.get(&node_path(&name)) {
         // Pods keep running without a control plane, and other probes report its failure.
         Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(ProbeResult::good()),
@@ -109,7 +109,7 @@ fn ready() -> Result<ProbeResult, Note> {
 
 /// A lost API server stays among the Service's endpoints for some seconds, so several attempts are made.
 fn service(address: SocketAddr) -> Result<(), Note> {
-    let mut attempts = (0..4).map(|_| std::net::TcpStream::connect_timeout(&address, LIMIT / 4));
+    let mut attempts = (0..4).map(|_| std::net::TcpStream::connect_timeout(&address, PROBE_TIMEOUT / 4));
     if attempts.any(|attempt| attempt.is_ok()) {
         Ok(())
     } else {

@@ -5,7 +5,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use net::http;
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::Note;
 use wire::kubernetes::{ETCD_QUOTA, ETCD_QUOTA_WARNING_PERCENT, ETCD_SIZE};
 
@@ -18,8 +18,9 @@ static LAST: Mutex<Option<(Instant, ProbeResult)>> = Mutex::new(None);
 pub(super) fn probe(address: SocketAddr) -> ProbeResult {
     let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
     if last.as_ref().is_none_or(|(when, _)| when.elapsed() >= CACHE_TTL) {
-        let response =
-            http::client(http::direct_config(LIMIT / 2).build()).get(format!("http://{address}/metrics")).call();
+        let response = http::client(http::direct_config(PROBE_TIMEOUT / 2).build())
+            .get(format!("http://{address}/metrics"))
+            .call();
         let page = response.and_then(|mut answer| answer.body_mut().read_to_string()).unwrap_or_default();
         *last = Some((Instant::now(), evaluate(&page).unwrap_or_else(ProbeResult::good)));
     }

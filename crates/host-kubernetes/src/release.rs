@@ -74,7 +74,8 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
     }
     host_system::selinux::relabel(Path::new(RELEASES))?;
     let listed =
-        command::succeed(&kubeadm(version), &list_images_arguments(version, repository), command::SHORT)?.stdout;
+        command::succeed(&kubeadm(version), &list_images_arguments(version, repository), command::DEFAULT_TIMEOUT)?
+            .stdout;
     super::images::pull_all(&images(&listed, repository, *master))?;
     if *master {
         // A kubelet that starts without it cannot watch it for the static pods.

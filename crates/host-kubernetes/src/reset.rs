@@ -5,7 +5,7 @@ use std::path::Path;
 
 use host_system::resources::unit::systemctl;
 use host_system::{Error, command, mounts};
-use wire::kubernetes::{BRIDGE, GENERATED_FILES, KEEPER, KUBELET_IDENTITY, OPERATOR_FILES, RELEASES};
+use wire::kubernetes::{BRIDGE, GENERATED_FILES, KUBELET_IDENTITY, NODE_DAEMON_UNIT, OPERATOR_FILES, RELEASES};
 
 use super::static_pod::PODS;
 use super::stop::stop_pods;
@@ -13,14 +13,14 @@ use super::{PROTOCOL, STATE_FILES, TABLE, control_plane, credentials, ctr};
 
 /// Runs a command, and ignores its failure.
 fn run_best_effort(program: &str, words: &[&str]) -> String {
-    command::run(program, words, command::SHORT).map(|output| output.stdout).unwrap_or_default()
+    command::run(program, words, command::DEFAULT_TIMEOUT).map(|output| output.stdout).unwrap_or_default()
 }
 
 /// Uninstalls Kubernetes. The kubelet must be stopped.
 pub fn reset() -> Result<(), Error> {
     // The node daemon would treat the deleted certificates as expired, and recreate the control plane.
-    if host_system::systemd::unit(KEEPER).exists {
-        systemctl("stop", KEEPER)?;
+    if host_system::systemd::unit(NODE_DAEMON_UNIT).exists {
+        systemctl("stop", NODE_DAEMON_UNIT)?;
     }
     stop_pods()?;
     crate::suspension::remove()?;

@@ -35,7 +35,7 @@ pub(super) fn await_pods(revision: &str, address: SocketAddr, trial: bool) -> Re
 }
 
 fn check_health(address: SocketAddr, all_components: bool) -> Result<(), Note> {
-    api::admin(address, Duration::from_secs(5))?.ready()?;
+    api::admin(address, Duration::from_secs(5))?.check_ready()?;
     HEALTH_PORTS
         .iter()
         .filter(|_| all_components)

@@ -25,7 +25,7 @@ fn secret_paths(api: &Api) -> Result<Vec<Value>, Note> {
 
 /// The API server stores an unchanged object again only if it was not encrypted with the write key.
 fn rewrite(api: &Api, path: &str) -> Result<(), Error> {
-    let patch = || api.ask("PATCH", path, Some(("merge-patch+json", &json!({}))), &[404]).map(drop);
+    let patch = || api.request("PATCH", path, Some(("merge-patch+json", &json!({}))), &[404]).map(drop);
     retry_until(API_TIMEOUT, patch)
         .map_err(|why| Error::Noted(Note::new("kubernetes-secret-not-rewritten").with_note("why", &why.note())))
 }
@@ -42,5 +42,5 @@ pub(super) fn encrypt_secrets(key: &str, purge_history: PurgeHistory) -> Result<
         writers.into_iter().try_for_each(|it| it.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     })?;
     purge_history(record.master.shares_etcd())?;
-    retry_until(API_TIMEOUT, || api.write(RECORD, key))
+    retry_until(API_TIMEOUT, || api.write_config_map(RECORD, key))
 }

@@ -59,7 +59,7 @@ pub(super) fn approve_requests(node: &Node) -> Result<(), Note> {
         let message = "The names and addresses match the cluster file.";
         request["status"] = json!({ "conditions": [{ "type": "Approved", "status": "True", "reason": "QuorateApprove", "message": message }] });
         // A conflict means that another control plane node was faster.
-        if api.ask("PUT", &path, Some(("json", &request)), &[404, 409])?.is_some() {
+        if api.request("PUT", &path, Some(("json", &request)), &[404, 409])?.is_some() {
             tracing::info!("approved a serving certificate for {}", request["spec"]["username"]);
         }
     }

@@ -5,14 +5,14 @@ use std::path::Path;
 
 use host_system::Error;
 use host_system::mounts::{self, Mount};
-use host_system::shared_mount::{has_made, is_shared};
+use host_system::shared_mount::{is_own_mount, is_shared};
 use wire::kubernetes::VOLUMES;
 
 use super::ctr::tasks;
 
 /// `done` is the device of the last mount that was handled. An old mount keeps its device number while it is in use.
 pub(super) fn restart_containers(done: &mut Option<String>) -> Result<(), Error> {
-    let whole = mounts::all().into_iter().rfind(has_made);
+    let whole = mounts::all().into_iter().rfind(is_own_mount);
     let present = whole.map(|mount| mount.device).filter(|device| Some(device) != done.as_ref());
     let Some(present) = present.filter(|_| host_system::shared_mount::probe().ok) else { return Ok(()) };
     let volumes = Path::new("/").join(VOLUMES);
@@ -38,7 +38,7 @@ pub(super) fn containers_with(matches: impl Fn(&Mount) -> bool) -> Result<Vec<St
     for line in tasks(&["list"])?.lines() {
         let mut words = line.split_whitespace();
         let Some((id, process)) = words.next().zip(words.next()) else { continue };
-        if mounts::of(process).iter().any(&matches) {
+        if mounts::of_process(process).iter().any(&matches) {
             ids.push(id.to_owned());
         }
     }

@@ -52,7 +52,7 @@ pub(super) fn halt() -> Result<(), Error> {
 /// Not `delete --force`, nor `--all`: they look into the devices cgroup, out of which systemd may have moved the process.
 /// containerd deletes the tasks that end.
 fn kill_tasks(selected: impl Fn(&str) -> bool) -> Result<(), Error> {
-    retry_until(command::SHORT, || {
+    retry_until(command::DEFAULT_TIMEOUT, || {
         let tasks = ctr::best_effort(&["tasks", "list", "--quiet"]);
         let tasks: Vec<_> = tasks.split_whitespace().filter(|id| selected(id)).collect();
         for id in &tasks {

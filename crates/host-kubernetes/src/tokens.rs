@@ -37,16 +37,16 @@ pub(super) struct TokenRollout {
 
 impl TokenRollout {
     pub fn read(api: &Api) -> Result<Option<Self>, Note> {
-        Ok(api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok()))
+        Ok(api.read_config_map(RECORD)?.and_then(|text| serde_json::from_str(&text).ok()))
     }
 
     pub fn write(&self, api: &Api) -> Result<(), Note> {
-        api.write(RECORD, &json!(self).to_string())
+        api.write_config_map(RECORD, &json!(self).to_string())
     }
 }
 
 fn stamp() -> String {
-    hash::of((trusted(CA) + &read(SIGNING[1]).unwrap_or_default()).as_bytes()).hex().to_owned()
+    hash::digest_bytes((trusted(CA) + &read(SIGNING[1]).unwrap_or_default()).as_bytes()).hex().to_owned()
 }
 
 pub(super) fn is_due(rollout: Option<&TokenRollout>) -> bool {
@@ -66,7 +66,7 @@ fn is_signed_by(token: &str, keys: &str) -> bool {
         Some(host_system::store::hex(&id))
     };
     let key = STANDARD.decode(keys.lines().skip(1).take_while(|line| !line.starts_with('-')).collect::<String>());
-    key.is_ok_and(|key| named().as_deref() == Some(hash::of(&key).hex()))
+    key.is_ok_and(|key| named().as_deref() == Some(hash::digest_bytes(&key).hex()))
 }
 
 /// Returns the token Secrets once they and all namespaces have the current CA and tokens.
@@ -83,7 +83,7 @@ fn refresh_token_secrets(api: &Api) -> Result<Vec<Value>, Note> {
                 format!("/api/v1/namespaces/{namespace}/secrets/{name}"),
                 json!({ "metadata": metadata, "data": { "token": null } }),
             );
-            api.ask("PATCH", &path, Some(("merge-patch+json", &patch)), &[404, 409])?;
+            api.request("PATCH", &path, Some(("merge-patch+json", &patch)), &[404, 409])?;
         }
         behind.extend((!signed || file(secret, "ca.crt") != authority).then(|| format!("{namespace}/{name}")));
     }
@@ -148,7 +148,7 @@ impl RoleHolders {
 pub(super) fn propagate() -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
     // The operator must delete pods that no controller recreates. They are reported once, before they lose API access.
-    let announces = read(FORMER_CAS).is_some_and(|former| former.contains(pki::first(&trusted(CA)).trim()));
+    let announces = read(FORMER_CAS).is_some_and(|former| former.contains(pki::first_certificate(&trusted(CA)).trim()));
     retry_until(PROPAGATION_TIMEOUT, || {
         if !is_due(TokenRollout::read(&api)?.as_ref()) {
             return Ok(());

@@ -6,7 +6,7 @@ use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
 use flate2::read::GzDecoder;
-use host_system::store::{Before, Store};
+use host_system::store::{OriginalState, Store};
 use host_system::upstream::{in_use, installed, is_needed};
 use host_system::{Error, command};
 use wire::kubernetes::RELEASES;
@@ -30,7 +30,7 @@ pub fn observe(Install { project, version, .. }: &Install) -> Difference {
 /// The release gets its directory only when it is verified, complete and runs on this host.
 pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Error> {
     let Install { project, version, from, .. } = install;
-    store.own(cluster, &format!("{KIND}:{}", project.name()), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &format!("{KIND}:{}", project.name()), || Ok(OriginalState::Nothing))?;
     for other in installed(*project).into_iter().filter(|other| !is_needed(*project, other)) {
         remove_directory(Path::new(&project.directory(&other)))?;
     }
@@ -49,8 +49,10 @@ pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Erro
     let argument = project.version_argument();
     for program in project.programs().iter().take(1) {
         // A process that another step is starting can briefly inherit the open file, which makes it "busy".
-        with_retries(|| command::succeed(&staging.join(program).to_string_lossy(), &[argument], command::SHORT))
-            .map_err(|error| failed(&error))?;
+        with_retries(|| {
+            command::succeed(&staging.join(program).to_string_lossy(), &[argument], command::DEFAULT_TIMEOUT)
+        })
+        .map_err(|error| failed(&error))?;
     }
     host_system::selinux::relabel(Path::new(RELEASES))?;
     remove_directory(Path::new(&target))?;
@@ -161,7 +163,7 @@ mod tests {
         let asset = install.project.asset(&install.version, "amd64");
         fs::create_dir_all(mirror.path().join(&asset.path).parent().unwrap()).unwrap();
         fs::write(mirror.path().join(&asset.path), published).unwrap();
-        let line = format!("{}  etcd-v3.5.30-linux-amd64.tar.gz\n", net::hash::of(summed).hex());
+        let line = format!("{}  etcd-v3.5.30-linux-amd64.tar.gz\n", net::hash::digest_bytes(summed).hex());
         fs::write(mirror.path().join(&asset.checksums), line).unwrap();
         download(&install, &asset, target.path()).map_err(|error| error.to_string())?;
         let entries = fs::read_dir(target.path()).unwrap();

@@ -37,7 +37,7 @@ const MANAGED_BY: [&str; 2] = ["app.kubernetes.io/managed-by", "quorate"];
 const PROVISIONER_ANNOTATIONS: [&str; 2] =
     ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
 /// GlusterFS can corrupt a directory that two hosts create at once. The lease outlasts a storage failover.
-const PROVISIONING_LEASE: Lease = Lease { name: "quorate-volumes", lasts_ms: 20_000 };
+const PROVISIONING_LEASE: Lease = Lease { name: "quorate-volumes", duration_ms: 20_000 };
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// All storage classes with their provisioners, and the names of those that Quorate created.
@@ -92,13 +92,13 @@ pub(super) fn create_class(name: &str) -> Result<(), Error> {
         let first = !api.list(CLASSES)?.iter().any(is_default);
         let metadata = json!({ "name": name, "labels": { MANAGED_BY[0]: MANAGED_BY[1] }, "annotations": { DEFAULT_CLASS_ANNOTATIONS[0]: first.to_string() } });
         let class = json!({ "metadata": metadata, "provisioner": PROVISIONER, "reclaimPolicy": "Retain" });
-        api.ask("POST", CLASSES, Some(("json", &class)), &[409]).map(drop)
+        api.request("POST", CLASSES, Some(("json", &class)), &[409]).map(drop)
     })
 }
 
 pub(super) fn remove_class(name: &str) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
-    retry_until(TIMEOUT, || api.ask("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
+    retry_until(TIMEOUT, || api.request("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
 }
 
 fn is_pending(claim: &Value) -> bool {
@@ -159,7 +159,7 @@ fn record_event(api: &Api, claim: &Value, what: &str, message: &str) -> Result<(
         "firstTimestamp": now, "lastTimestamp": now,
     });
     // A terminating namespace rejects events.
-    api.ask("POST", &format!("/api/v1/namespaces/{}/events", name(claim)[0]), Some(("json", &event)), &[403, 409])
+    api.request("POST", &format!("/api/v1/namespaces/{}/events", name(claim)[0]), Some(("json", &event)), &[403, 409])
         .map(drop)
 }
 
@@ -183,7 +183,7 @@ fn provision(api: &Api, claim: &Value, storage: &Path) -> Result<(), Error> {
     // Any user in a pod may write. The parent directory keeps the host's users out.
     create_directory(&all, 0o700).and_then(|()| create_directory(&path, 0o777))?;
     let volume = volume(claim, storage);
-    api.ask("POST", ALL_VOLUMES, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
+    api.request("POST", ALL_VOLUMES, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
 }
 
 /// Whether no claim has changed since this version of their list.
@@ -221,7 +221,7 @@ pub(super) fn provision_pending(node: &Node, served: &mut IdleVersion) -> Result
             record_event(&api, &claim, &format!("storage-{}", node.name), &message).map_err(Error::Noted)?;
             continue;
         }
-        if PROVISIONING_LEASE.take(&api, &node.name).map_err(Error::Noted)?.is_some() {
+        if PROVISIONING_LEASE.acquire(&api, &node.name).map_err(Error::Noted)?.is_some() {
             break;
         }
         let provided = provision(&api, &claim, Path::new(storage));
@@ -246,7 +246,7 @@ fn find_problem(api: &Api, class: &str) -> Result<Option<Note>, Note> {
 
 /// Not ok where no API server answers.
 pub(super) fn probe(class: &str) -> ProbeResult {
-    let seen = api::admin(BALANCER, probes::LIMIT).and_then(|api| find_problem(&api, class));
+    let seen = api::admin(BALANCER, probes::PROBE_TIMEOUT).and_then(|api| find_problem(&api, class));
     seen.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
 }
 

@@ -67,7 +67,7 @@ impl<'a> Helm<'a> {
     pub fn render(&self, release: &Release) -> Result<Vec<Object>, Note> {
         let server = self.client.api.get("/version")?.unwrap_or_default();
         let flags = ["--include-crds", "--kube-version", server["gitVersion"].as_str().unwrap_or_default()];
-        let objects = objects::patched(&self.run("template", &flags, TIMEOUT_MARGIN)?, &release.patches)?;
+        let objects = objects::parse_and_patch(&self.run("template", &flags, TIMEOUT_MARGIN)?, &release.patches)?;
         objects::require_matches(&objects, &release.patches)?;
         Ok(objects)
     }
@@ -101,7 +101,7 @@ pub fn post_render() -> Result<(), Note> {
     let release = load_job()?.release;
     let stateful = crate::definition(&release.platform)?.profile().stateful_hooks;
     let piped = |error| Error::file("cannot use", "the pipe to Helm")(error).note();
-    let mut objects = objects::patched(&io::read_to_string(io::stdin()).map_err(piped)?, &release.patches)?;
+    let mut objects = objects::parse_and_patch(&io::read_to_string(io::stdin()).map_err(piped)?, &release.patches)?;
     objects.retain(|object| !object.is_hook_of(&[CRD]));
     let (diverted, kept): (Vec<_>, Vec<_>) = objects.iter().partition(|object| object.is_hook_of(stateful));
     write(DIVERTED, &diverted.into_iter().map(Object::without_helm_annotations).collect::<Vec<_>>())?;

@@ -74,7 +74,7 @@ impl Revision {
         let change = json!({ "metadata": { "labels": { "status": "failed" } }, "data": { "release": data } });
         helm::values::overlay(&mut secret, &change);
         let path = format!("{}/{}", collection(profile), name(&secret));
-        api.ask("PUT", &path, Some(("json", &secret)), &[]).map(drop)
+        api.request("PUT", &path, Some(("json", &secret)), &[]).map(drop)
     }
 }
 

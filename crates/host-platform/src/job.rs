@@ -43,7 +43,7 @@ pub(crate) fn run(job: &Job) -> Result<bool, Note> {
     let (definition, mut client) =
         (crate::definition(&job.release.platform).map_err(refusal)?, Client::new().map_err(refusal)?);
     let (api, host) = (client.api.clone(), host_kubernetes::node_name().map_err(refusal)?);
-    while let Some(holder) = retry_api(|| LOCK.take(&api, &host)).map_err(refusal)? {
+    while let Some(holder) = retry_api(|| LOCK.acquire(&api, &host)).map_err(refusal)? {
         publish_stage(&Note::new("platform-stage-lock").with("host", holder));
         thread::sleep(RETRY_INTERVAL);
     }
@@ -52,7 +52,7 @@ pub(crate) fn run(job: &Job) -> Result<bool, Note> {
         let mut renewed = Instant::now();
         while ended.recv_timeout(RENEWAL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
             let sent = Instant::now();
-            if LOCK.take(&api, &host) == Ok(None) {
+            if LOCK.acquire(&api, &host) == Ok(None) {
                 renewed = sent;
             } else if renewed.elapsed() > RENEWAL_TIMEOUT {
                 tracing::error!("cannot renew the release lock; stopping so that another host can take over");
@@ -60,7 +60,7 @@ pub(crate) fn run(job: &Job) -> Result<bool, Note> {
                 std::process::exit(1);
             }
         }
-        let _ = LOCK.end(&api);
+        let _ = LOCK.release(&api);
     });
     let outcome = run_locked(definition, job, &mut client);
     drop(working);

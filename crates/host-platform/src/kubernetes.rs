@@ -36,7 +36,7 @@ impl Client {
         let program = host_kubernetes::kubectl();
         let start = [program.as_str(), "--kubeconfig", ADMIN_CONFIG, "--namespace", namespace];
         let words: Vec<_> = start.iter().chain(arguments).map(|word| (*word).to_owned()).collect();
-        let output = command::of_list(&words, Some(input), KUBECTL_TIMEOUT).map_err(|error| error.note())?;
+        let output = command::run_argv(&words, Some(input), KUBECTL_TIMEOUT).map_err(|error| error.note())?;
         let failed = || {
             Note::new("platform-kubectl").with("command", arguments[0]).with("said", self.secrets.quote(&output.stderr))
         };
@@ -82,7 +82,7 @@ impl Kubernetes for Client {
     }
 
     fn create(&self, collection: &str, object: &Value) -> Result<(), Note> {
-        self.api.ask("POST", collection, Some(("json", object)), &[409]).map(drop)
+        self.api.request("POST", collection, Some(("json", object)), &[409]).map(drop)
     }
 
     fn evict(&self, pod: &Value) -> Result<bool, Note> {

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use host_system::{Error, json_file};
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use platforms::release::{Definition, Http, LOGIN_RESULT, MONITOR, Session};
 use retry::Retry;
 use secret::Secret;
@@ -38,7 +38,7 @@ pub fn probe(check: &Check) -> ProbeResult {
     let Check::Login { url, .. } = check else {
         return crate::unit::stage().map_or_else(ProbeResult::good, ProbeResult::bad);
     };
-    let (before, retry) = (published(url), Retry::new(LIMIT, POLL_INTERVAL));
+    let (before, retry) = (published(url), Retry::new(PROBE_TIMEOUT, POLL_INTERVAL));
     // If this fails, the result stays pending until the next regular attempt.
     let _ = fs::write(REQUEST_FILE, "");
     if let Some(before) = before.filter(|history| history.needs_confirmation(now_ms()))

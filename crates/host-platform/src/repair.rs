@@ -13,7 +13,7 @@ pub fn repair(check: &Check) -> Result<(), Note> {
     let namespace = definition.profile().namespace;
     for pod in definition.stuck_pods(&client)? {
         tracing::warn!("deleting the pod {namespace}/{pod}, so that the platform's operator replaces it");
-        client.api.ask("DELETE", &format!("/api/v1/namespaces/{namespace}/pods/{pod}"), None, &[404])?;
+        client.api.request("DELETE", &format!("/api/v1/namespaces/{namespace}/pods/{pod}"), None, &[404])?;
     }
     // An eviction adds a disruption, so it waits until logins work.
     if !crate::latest_login(check).ok {

@@ -17,7 +17,7 @@ use crate::kubernetes::Client;
 use crate::record::Record;
 
 /// Held by the host that runs a job. The run lock is not enough, because a job outlives its run.
-pub(crate) const LOCK: Lease = Lease { name: "quorate-release", lasts_ms: 45_000 };
+pub(crate) const LOCK: Lease = Lease { name: "quorate-release", duration_ms: 45_000 };
 /// A pending revision that Quorate did not start may belong to a running Helm, whose default timeout is five minutes.
 const ABANDONED_AFTER: time::Duration = time::Duration::minutes(10);
 

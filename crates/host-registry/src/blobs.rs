@@ -61,7 +61,7 @@ impl Depot {
     }
 
     pub(super) fn blob(&self, digest: &Digest) -> PathBuf {
-        self.blobs().join(digest.place())
+        self.blobs().join(digest.blob_path())
     }
 
     fn incoming(&self) -> PathBuf {
@@ -91,7 +91,7 @@ impl Depot {
     }
 
     pub(super) fn free(&self) -> u64 {
-        host_system::disk::room(&self.root).map_or(u64::MAX, |disk| disk.free)
+        host_system::disk::usage_of_mount(&self.root).map_or(u64::MAX, |disk| disk.free)
     }
 
     /// The disk space needed to receive these blobs.

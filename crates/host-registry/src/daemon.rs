@@ -14,10 +14,10 @@ use std::time::{Duration, Instant, SystemTime};
 use host_system::Error;
 use host_system::clock::now_ms;
 use host_system::probes::holds;
-use net::probes::LIMIT;
+use net::probes::PROBE_TIMEOUT;
 use net::registry::PeerFacts;
 use wire::registry::{
-    Choice, DIRECTORY, DaemonStatus, Digest, Front, Generation, Revision, SERVES, STATUS, Settings, UPLOADS,
+    ActiveSelection, DIRECTORY, DaemonStatus, Digest, Front, Generation, Revision, SERVES, STATUS, Settings, UPLOADS,
 };
 use wire::{Note, PROGRAM};
 
@@ -118,11 +118,11 @@ fn query_peer(
     address: IpAddr,
     fetched: &mut Option<(Instant, PeerFacts)>,
 ) -> Option<(PeerFacts, bool)> {
-    let client = connect(&settings.service, address, LIMIT);
+    let client = connect(&settings.service, address, PROBE_TIMEOUT);
     let last = fetched.take();
-    let seen = client.look().ok()?;
+    let seen = client.query_state().ok()?;
     *fetched = last.filter(|(when, then)| when.elapsed() < PEER_CACHE_TTL && *then == seen);
-    if fetched.is_none() && client.serves(&seen).is_ok() {
+    if fetched.is_none() && client.check_serving(&seen).is_ok() {
         *fetched = Some((Instant::now(), seen.clone()));
     }
     Some((seen, fetched.is_some()))
@@ -228,7 +228,7 @@ impl Daemon {
         let followed =
             |theirs: &Generation| self.depot.is_staged(theirs) && repair::follow(&self.depot, theirs).is_ok();
         let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|theirs| newer(theirs) && !followed(theirs));
-        let heard = peer.map(|seen| seen.number().max(seen.status.newest)).max(witnessed).unwrap_or(0);
+        let heard = peer.map(|seen| seen.generation_number().max(seen.status.newest)).max(witnessed).unwrap_or(0);
         // Also use the value in memory, because a full disk may have prevented recording it.
         let (known, heard) = (newest(), heard.max(self.state().status.newest));
         if heard > known {
@@ -252,18 +252,24 @@ impl Daemon {
         (own, replicated)
     }
 
-    fn choose(&self, settings: &Settings, theirs: Option<Choice>, peer_serves: bool, peer_lost: bool) -> Choice {
+    fn choose(
+        &self,
+        settings: &Settings,
+        theirs: Option<ActiveSelection>,
+        peer_serves: bool,
+        peer_lost: bool,
+    ) -> ActiveSelection {
         let (path, me) = (self.depot.root.join(CHOICE), settings.me.host.as_str());
         let peer = settings.peer.as_ref().map(|peer| peer.host.as_str());
-        let stored = read::<Choice>(&path);
+        let stored = read::<ActiveSelection>(&path);
         let all = [stored.clone(), self.state().status.choice.clone(), theirs].into_iter().flatten();
         let known = all.filter(|choice| choice.host == me || Some(choice.host.as_str()) == peer).max();
-        let known = known.unwrap_or_else(|| Choice { since_ms: 0, host: settings.primary.clone() });
+        let known = known.unwrap_or_else(|| ActiveSelection { since_ms: 0, host: settings.primary.clone() });
         let choice = match settings.front {
             Front::Vip(address) if holds(address) => name::move_to(known, me, now_ms()),
             Front::Vip(_) | Front::Outside => known,
             Front::Dns { .. } => {
-                let fetched = connect(&settings.service, settings.me.address, LIMIT).fetch();
+                let fetched = connect(&settings.service, settings.me.address, PROBE_TIMEOUT).fetch();
                 let (serves, switchover) = (fetched.is_ok_and(|seen| !seen.status.yields), switchover());
                 let round = Round {
                     me,

@@ -49,7 +49,7 @@ impl Depot {
     }
 
     pub(super) fn catalogue(&self, digest: &Digest) -> Result<Catalogue, Error> {
-        let bytes = fs::read(self.blob(digest)).ok().filter(|bytes| hash::of(bytes) == *digest);
+        let bytes = fs::read(self.blob(digest)).ok().filter(|bytes| hash::digest_bytes(bytes) == *digest);
         let catalogue = bytes.and_then(|bytes| serde_json::from_slice::<Catalogue>(&bytes).ok());
         let catalogue = catalogue.ok_or_else(|| incomplete_error(&[CATALOGUE.to_owned()]))?;
         catalogue.check().map_err(Error::Noted)?;

@@ -11,7 +11,7 @@ use std::time::Duration;
 use host_system::command;
 use host_system::store::replace;
 use secret::Secret;
-use wire::registry::{Choice, RECORD};
+use wire::registry::{ActiveSelection, RECORD};
 
 use super::runtime;
 
@@ -31,7 +31,7 @@ pub(super) struct Round<'a> {
 }
 
 /// The selected host after a round. It stays with a host that serves: only the operator fails back.
-pub(super) fn choose(known: Choice, round: Round<'_>) -> Choice {
+pub(super) fn choose(known: ActiveSelection, round: Round<'_>) -> ActiveSelection {
     let to_me = round.serves && (round.peer_lost || round.switchover == Some(round.me));
     let to_peer = round.peer_serves && (!round.serves || round.switchover == round.peer);
     match (to_me, round.peer.filter(|_| to_peer)) {
@@ -42,8 +42,12 @@ pub(super) fn choose(known: Choice, round: Round<'_>) -> Choice {
 }
 
 /// The new selection is newer than `known`, even with clock skew.
-pub(super) fn move_to(known: Choice, host: &str, now_ms: i64) -> Choice {
-    if known.host == host { known } else { Choice { since_ms: now_ms.max(known.since_ms + 1), host: host.to_owned() } }
+pub(super) fn move_to(known: ActiveSelection, host: &str, now_ms: i64) -> ActiveSelection {
+    if known.host == host {
+        known
+    } else {
+        ActiveSelection { since_ms: now_ms.max(known.since_ms + 1), host: host.to_owned() }
+    }
 }
 
 fn record_type(address: IpAddr) -> &'static str {
@@ -71,7 +75,7 @@ pub(super) fn update_record(name: &str, to: IpAddr, server: IpAddr, (ttl_s, key)
     let (program, script) =
         (["nsupdate", "-t", "3", "-k", key].map(str::to_owned), nsupdate_script(name, &found, to, server, ttl_s));
     stdout_of(
-        command::of_list(&program, Some(&Secret::new(script)), COMMAND_TIMEOUT).map_err(|error| error.to_string())?,
+        command::run_argv(&program, Some(&Secret::new(script)), COMMAND_TIMEOUT).map_err(|error| error.to_string())?,
     )?;
     tracing::info!(name, %to, "updated the DNS record");
     Ok(())
@@ -117,7 +121,7 @@ mod tests {
             ("a", Round { switchover: Some("b"), ..HEALTHY }, "b"),
             ("a", Round { switchover: Some("b"), serves: false, ..HEALTHY }, "a"),
         ] {
-            let known = Choice { since_ms: 9, host: before.to_owned() };
+            let known = ActiveSelection { since_ms: 9, host: before.to_owned() };
             let chosen = choose(known.clone(), round);
             assert_eq!(chosen.host, after, "{before} {round:?}");
             assert!(chosen >= known, "by a clock that is behind");

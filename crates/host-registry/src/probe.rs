@@ -6,7 +6,7 @@ use std::time::Duration;
 use components::registry::resolvers::{RESOLV_CONF, RESOLVED_UPSTREAM, direct, effective};
 use host_system::clock::now_ms;
 use host_system::probes::names;
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use net::{dns, web};
 use wire::registry::{
     ANSWERED_BY, Check, DAMAGED, DaemonStatus, NO_REVERSE_DNS, ON_STANDBY, PUSHED, SERVED, Service, abbreviated_list,
@@ -45,8 +45,10 @@ pub fn probe(check: &Check) -> ProbeResult {
 }
 
 fn serves(service: &Service, address: IpAddr) -> ProbeResult {
-    match connect(service, address, LIMIT).fetch() {
-        Ok(seen) => ProbeResult::good().reading(SERVED, seen.number()).reading(ANSWERED_BY, seen.status.host),
+    match connect(service, address, PROBE_TIMEOUT).fetch() {
+        Ok(seen) => {
+            ProbeResult::good().reading(SERVED, seen.generation_number()).reading(ANSWERED_BY, seen.status.host)
+        }
         Err(note) => ProbeResult::bad(note),
     }
 }
@@ -78,8 +80,10 @@ fn probe_by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> Probe
     }
     let servers: Vec<_> =
         direct(&resolv_conf).into_iter().map(|resolver| SocketAddr::new(resolver, dns::PORT)).collect();
-    let nameless =
-        seen.ok && by_dns && !servers.is_empty() && dns::name(&servers, found.ip(), REVERSE_LOOKUP_TIMEOUT).is_none();
+    let nameless = seen.ok
+        && by_dns
+        && !servers.is_empty()
+        && dns::reverse_lookup(&servers, found.ip(), REVERSE_LOOKUP_TIMEOUT).is_none();
     if nameless { seen.reading(NO_REVERSE_DNS, found.ip()) } else { seen }
 }
 

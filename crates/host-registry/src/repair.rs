@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use host_system::Error;
 use host_system::transfer::Meter;
-use net::registry::{Client, SILENT};
+use net::registry::{Client, UNREACHABLE_CODE};
 use wire::Note;
 use wire::registry::{Content, Digest, Generation, Settings};
 use wire::transfer::Kind;
@@ -37,7 +37,7 @@ pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest,
     for (digest, received) in lacking {
         let peer = peer.as_ref().ok_or_else(|| Error::Noted(Note::new("bootstrap-no-peer")))?;
         match fetch_blob(depot, peer, &digest, blobs[&digest], received, &mut meter) {
-            Err(Error::Noted(note)) if note.code != SILENT => outcome = Err(Error::Noted(note)),
+            Err(Error::Noted(note)) if note.code != UNREACHABLE_CODE => outcome = Err(Error::Noted(note)),
             other => other?,
         }
     }
@@ -50,12 +50,12 @@ pub(super) fn merge_peer_uploads(depot: &Depot, settings: &Settings, on_copy: im
     let Some(peer) = &settings.peer else { return Ok(()) };
     let list = connect(&settings.service, peer.address, CHUNK_TIMEOUT).upload_list().map_err(Error::Noted)?;
     let Some(peer_list) = list.and_then(|list| super::uploads::list::read(&list)) else { return Ok(()) };
-    let blobs = depot.uploads().unwrap_or_default().news(&peer_list).catalogue().sizes;
+    let blobs = depot.uploads().unwrap_or_default().newer_in(&peer_list).catalogue().sizes;
     if !depot.missing_blobs(&blobs).is_empty() {
         on_copy();
     }
     match depot.hold(blobs.keys()).and_then(|()| fetch(depot, settings, &blobs)) {
-        Err(Error::Noted(note)) if note.code == SILENT => Err(Error::Noted(note)),
+        Err(Error::Noted(note)) if note.code == UNREACHABLE_CODE => Err(Error::Noted(note)),
         _ => depot.restore_uploads(&peer_list),
     }
 }

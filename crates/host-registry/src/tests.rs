@@ -15,16 +15,16 @@ fn code(done: Result<impl Sized, Error>) -> String {
 
 pub(super) fn put(depot: &Depot, bytes: &[u8]) {
     let size = bytes.len() as u64;
-    assert_eq!(depot.receive(&hash::of(bytes), size, 0, &mut &*bytes).unwrap(), (size, true));
+    assert_eq!(depot.receive(&hash::digest_bytes(bytes), size, 0, &mut &*bytes).unwrap(), (size, true));
 }
 
 /// The next generation, with one file. Its catalogue is stored, but the file is not.
 pub(super) fn next(depot: &Depot, path: &str, text: &str) -> Generation {
-    let digest = hash::of(text.as_bytes());
+    let digest = hash::digest_bytes(text.as_bytes());
     let (files, sizes) = ([(path.to_owned(), digest.clone())].into(), [(digest, text.len() as u64)].into());
     let bytes = serde_json::to_vec(&Catalogue { images: BTreeMap::new(), files, sizes }).unwrap();
     put(depot, &bytes);
-    let (catalogue, catalogue_size) = (hash::of(&bytes), bytes.len() as u64);
+    let (catalogue, catalogue_size) = (hash::digest_bytes(&bytes), bytes.len() as u64);
     let content = Content { bundle: "site".to_owned(), created_s: 0, catalogue, catalogue_size, samples: vec![] };
     let current = depot.current();
     let number = current.as_ref().map_or(1, |current| current.number + 1);
@@ -51,7 +51,7 @@ fn a_partial_push_is_not_served_and_can_be_resumed() {
     let directory = tempfile::tempdir().unwrap();
     let depot = Depot::at(directory.path());
     push(&depot, "one");
-    let (second, digest) = (next(&depot, "files/a", "second"), hash::of(b"second"));
+    let (second, digest) = (next(&depot, "files/a", "second"), hash::digest_bytes(b"second"));
     assert_eq!(depot.receive(&digest, 6, 0, &mut &b"sec"[..]).unwrap(), (3, false));
     assert_eq!([code(depot.stage(&second)), code(activate(&depot, &second))], ["bootstrap-not-whole"; 2]);
     assert_eq!(depot.free_space(&depot.needs(&second.content).unwrap()).unwrap(), [(digest.clone(), 3)].into());
@@ -64,7 +64,7 @@ fn a_partial_push_is_not_served_and_can_be_resumed() {
         activate(&depot, &second).unwrap();
         assert_eq!(served(&depot).unwrap(), "second");
     }
-    assert_eq!(code(depot.receive(&hash::of(b"right"), 5, 0, &mut &b"wrong"[..])), "bootstrap-blob-differs");
+    assert_eq!(code(depot.receive(&hash::digest_bytes(b"right"), 5, 0, &mut &b"wrong"[..])), "bootstrap-blob-differs");
     put(&depot, b"right");
 }
 
@@ -92,13 +92,13 @@ fn two_generations_and_foreign_files_are_kept() {
     push(&depot, "two");
     push(&depot, "three");
     assert_eq!(
-        ["one", "two", "three"].map(|text| depot.blob(&hash::of(text.as_bytes())).exists()),
+        ["one", "two", "three"].map(|text| depot.blob(&hash::digest_bytes(text.as_bytes())).exists()),
         [false, true, true]
     );
     assert!(theirs.iter().all(|path| path.exists()));
-    assert_eq!(code(depot.free_space(&[(hash::of(b"huge"), u64::MAX)].into())), "bootstrap-no-room");
+    assert_eq!(code(depot.free_space(&[(hash::digest_bytes(b"huge"), u64::MAX)].into())), "bootstrap-no-room");
     assert_eq!(served(&depot).unwrap(), "three");
-    let two = hash::of(b"two");
+    let two = hash::digest_bytes(b"two");
     assert!(depot.only_in_previous(&[].into()).contains_key(&two), "the rollback copy is kept");
     assert!(!depot.only_in_previous(&[(two.clone(), 3)].into()).contains_key(&two));
 }
@@ -108,7 +108,7 @@ fn a_flipped_bit_is_found_and_not_served() {
     let directory = tempfile::tempdir().unwrap();
     let depot = Depot::at(directory.path());
     let generation = push(&depot, "one");
-    fs::write(depot.blob(&hash::of(b"one")), "ond").unwrap();
+    fs::write(depot.blob(&hash::digest_bytes(b"one")), "ond").unwrap();
     scrub::pass(&depot, None, |_| ()).unwrap();
     assert_eq!((served(&depot), depot.damaged()), (None, vec!["files/a".to_owned()]));
     put(&depot, b"one");

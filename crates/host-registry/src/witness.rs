@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use host_system::Error;
 use host_system::signed::{self, Challenge, SignedReport};
-use net::probes::{LIMIT, http};
+use net::probes::{PROBE_TIMEOUT, http};
 use serde::{Deserialize, Serialize};
 use wire::AGENT_PORT;
 use wire::registry::{DIRECTORY, PUSHED_METRIC, Revision, WITNESS_RECORD, WitnessSettings};
@@ -47,7 +47,8 @@ pub fn local() -> Report {
 /// # Errors
 /// When the record cannot be written.
 pub fn observe(settings: &WitnessSettings) -> Result<(), Error> {
-    let answers = settings.pair.iter().filter_map(|host| connect(&settings.service, *host, LIMIT).look().ok());
+    let answers =
+        settings.pair.iter().filter_map(|host| connect(&settings.service, *host, PROBE_TIMEOUT).query_state().ok());
     let higher = answers.map(|seen| seen.status.replicated).max().filter(|seen| *seen > recorded());
     higher.map_or(Ok(()), |revision| publish(Path::new(WITNESS_RECORD), &revision))
 }

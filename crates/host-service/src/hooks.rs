@@ -7,7 +7,7 @@ use std::{fs, thread};
 
 use host_system::resources::file::write_flag;
 use host_system::{Error, command, network};
-use net::probes::greeting::greets;
+use net::probes::greeting::probe_greeting;
 use retry::Retry;
 use wire::Note;
 use wire::service::{Check, spec_file};
@@ -45,11 +45,11 @@ pub fn starting(name: &str) -> Result<(), Error> {
     // The previous version was stopped by the new unit, which may not use Docker. Docker may also keep a container
     // across its own restart.
     for container in read(&runtime_file(name, "json")).and_then(|former| former.docker).iter().chain(&spec.docker) {
-        let _ = command::run("docker", &["rm", "--force", container], command::SHORT);
+        let _ = command::run("docker", &["rm", "--force", container], command::DEFAULT_TIMEOUT);
     }
     write_flag(&runtime_file(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
     // A load balancer accepts connections before it has a server to pass them to.
-    let answers = |database: &String| resolve(database).into_iter().any(|at| greets(at).ok);
+    let answers = |database: &String| resolve(database).into_iter().any(|at| probe_greeting(at).ok);
     Retry::new(DATABASE_TIMEOUT, POLL_INTERVAL).until_true(|| spec.database.as_ref().is_none_or(answers));
     Ok(())
 }

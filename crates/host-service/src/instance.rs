@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 
 use host_system::command;
 use host_system::probes::unit;
-use net::probes::{LIMIT, ProbeResult, http, nfs, session};
-use wire::service::{Check, DRAINS, RUNTIME, SLOW, Spec, beside, of_unit, spec_file};
+use net::probes::{PROBE_TIMEOUT, ProbeResult, http, nfs, session};
+use wire::service::{Check, DRAINS, RUNTIME, SLOW, Spec, of_unit, spare_name, spec_file};
 use wire::{AWAITED, Note, SEEN_DIR};
 
 use crate::condition::{CheckHistory, Condition, Outcome};
@@ -41,22 +41,22 @@ pub(crate) fn spec(name: &str) -> Option<Spec> {
 /// Runs a health check. `of` is the unit for `Check::Runs`.
 pub(crate) fn run_check(check: &Check, of: Option<&str>) -> Result<(), Note> {
     let seen = match check {
-        Check::Http { address, path, host } => return http::healthy(*address, path, host.as_deref()),
+        Check::Http { address, path, host } => return http::check_health(*address, path, host.as_deref()),
         // A completed connection would add a line to the server's log each time.
-        Check::Tcp(address) if net::probe_ports(&[*address].into(), LIMIT).into_values().any(|open| open) => {
+        Check::Tcp(address) if net::probe_ports(&[*address].into(), PROBE_TIMEOUT).into_values().any(|open| open) => {
             return Ok(());
         }
         Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
-        Check::Nfs(address) => return nfs::answers(*address),
+        Check::Nfs(address) => return nfs::check_null_call(*address),
         Check::Command(run) => {
-            let message = match command::run_argv_unprivileged(run, LIMIT) {
+            let message = match command::run_argv_unprivileged(run, PROBE_TIMEOUT) {
                 Ok(output) if output.success => return Ok(()),
                 Ok(output) => net::sanitize_line(&(output.stderr + &output.stdout)),
                 Err(error) => error.to_string(),
             };
             return Err(Note::new("service-command-fails").with("command", run.join(" ")).with("said", message));
         }
-        Check::Session { address, tls, exchange } => return session::passes(*address, tls.as_ref(), exchange),
+        Check::Session { address, tls, exchange } => return session::check_session(*address, tls.as_ref(), exchange),
         Check::All(checks) => return checks.iter().try_for_each(|check| run_check(check, of)),
         Check::Runs => of.map(unit::active),
     };
@@ -71,7 +71,7 @@ pub(crate) fn check_ready(check: &Check, published: &[SocketAddr]) -> Result<(),
 
 /// The unit of this unit's temporary instance, if the service has a spare port.
 pub fn temporary_unit(unit: &str) -> Option<String> {
-    read(&spec_file(&beside(of_unit(unit)?)))?.unit
+    read(&spec_file(&spare_name(of_unit(unit)?)))?.unit
 }
 
 /// The server unit that a lease controller's unit manages.
@@ -99,7 +99,7 @@ pub(crate) fn probe_instance(name: &str, notes: bool) -> ProbeResult {
     let passed = run_check(&spec.check, spec.unit.as_deref());
     let outcome = match passed {
         Ok(()) => Outcome::Passed,
-        Err(_) if begun.elapsed() > LIMIT * 9 / 10 => Outcome::TimedOut,
+        Err(_) if begun.elapsed() > PROBE_TIMEOUT * 9 / 10 => Outcome::TimedOut,
         Err(_) => Outcome::Failed,
     };
     let unhealthy = |why: &Note| {

@@ -10,7 +10,7 @@ mod instance;
 pub mod singleton;
 
 use net::probes::ProbeResult;
-use wire::service::{BESIDE, Check, beside, spec_file};
+use wire::service::{Check, SPARE_MARKER, spare_name, spec_file};
 use wire::{Note, code};
 
 pub use instance::{check_refusal, has_ended, server_unit_of_controller, temporary_unit};
@@ -39,9 +39,9 @@ fn probe_server(name: &str, notes: bool) -> ProbeResult {
     if let Some(spec) = read(&spec_file(name)).filter(|spec| spec.once) {
         return crate::singleton::state::probe(name, &spec.unit.unwrap_or_default(), || probe_instance(name, notes));
     }
-    let (seen, beside) = (probe_instance(name, notes), beside(name));
+    let (seen, beside) = (probe_instance(name, notes), spare_name(name));
     match ["json", "out"].map(|ending| runtime_file(&beside, ending).exists()) {
         [false, _] => seen,
-        [true, out] => seen.reading(BESIDE, if out { "drain" } else { "ready" }),
+        [true, out] => seen.reading(SPARE_MARKER, if out { "drain" } else { "ready" }),
     }
 }

@@ -12,9 +12,9 @@ pub mod nfs;
 use std::path::Path;
 
 use host_system::Error;
-use host_system::json_file::configured;
+use host_system::json_file::read_required;
 use wire::storage::{WATCH, Watch};
 
 fn read_config(dir: &str) -> Result<Watch, Error> {
-    configured(&Path::new(dir).join(WATCH))
+    read_required(&Path::new(dir).join(WATCH))
 }

@@ -6,8 +6,8 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use host_system::shared_mount::mounted;
-use host_system::store::{Before, Store};
+use host_system::shared_mount::mount_point;
+use host_system::store::{OriginalState, Store};
 use host_system::{Error, mounts};
 use nix::mount::{MntFlags, umount2};
 use rustix::fs::{IFlags, ioctl_getflags, ioctl_setflags};
@@ -22,14 +22,14 @@ pub(crate) fn resolved(path: &Path) -> PathBuf {
 }
 
 fn is_ours(path: &Path) -> bool {
-    mounted().is_some_and(|point| point == path || point == resolved(path))
+    mount_point().is_some_and(|point| point == path || point == resolved(path))
 }
 
 /// Why the storage cannot be mounted at this path.
 pub fn obstacle(path: &Path) -> Option<Note> {
     let taken =
         |other: &Path| Some(Note::new("mount-taken").with("path", path.display()).with("other", other.display()));
-    match mounted() {
+    match mount_point() {
         Some(point) if point != path && (path.starts_with(&point) || point.starts_with(path)) => return taken(&point),
         _ if is_ours(path) => return None,
         _ => {}
@@ -61,11 +61,15 @@ pub fn apply(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
     let before = || match fs::metadata(path) {
         Ok(metadata) => {
             let (owner, group) = host_system::resources::owner_of(&metadata);
-            Ok(Before::Directory { mode: std::os::unix::fs::MetadataExt::mode(&metadata) & 0o7777, owner, group })
+            Ok(OriginalState::Directory {
+                mode: std::os::unix::fs::MetadataExt::mode(&metadata) & 0o7777,
+                owner,
+                group,
+            })
         }
-        Err(_) => Ok(Before::Nothing),
+        Err(_) => Ok(OriginalState::Nothing),
     };
-    store.own(cluster, &format!("mountPoint:{}", path.display()), before)?;
+    store.record_original(cluster, &format!("mountPoint:{}", path.display()), before)?;
     create(path)
 }
 
@@ -85,8 +89,8 @@ pub fn revert(path: &Path, was_created: bool) -> bool {
 
 /// Unmounts lazily, so open files stay open. A killed client leaves a mount on which all I/O fails.
 pub fn unmount() {
-    while mounted().is_some_and(|point| umount2(&point, MntFlags::MNT_DETACH).is_ok()) {}
-    let _ = fs::remove_file(host_system::shared_mount::ATTEMPT);
+    while mount_point().is_some_and(|point| umount2(&point, MntFlags::MNT_DETACH).is_ok()) {}
+    let _ = fs::remove_file(host_system::shared_mount::ATTEMPT_FILE);
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use host_system::json_file::publish;
 use host_system::processes::binary_was_replaced;
-use host_system::shared_mount::{MountStatus, PATIENCE, ROUND, SEEN, mounted, probe};
+use host_system::shared_mount::{MountStatus, PROBE_INTERVAL, PROBE_TIMEOUT, STATUS_FILE, mount_point, probe};
 use host_system::{Error, clock, disk, shared_mount};
 use wire::Note;
 use wire::storage::{MOUNT_DIR, Watch};
@@ -44,7 +44,7 @@ fn io_failure(code: &str, error: &io::Error) -> MountStatus {
 /// `due`: whether it is time for a write.
 fn probe_volume(watch: &Watch, due: bool) -> MountStatus {
     let names = names::restore_entries();
-    let Some(mount) = mounted() else { return failed(Note::new("mount-missing")) };
+    let Some(mount) = mount_point() else { return failed(Note::new("mount-missing")) };
     if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
         return names.map_or_else(|| io_failure("mount-fails", &error), failed);
     }
@@ -62,7 +62,7 @@ fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
 }
 
 fn probe_export(watch: &Watch, due: bool) -> MountStatus {
-    let Some(mount) = mounted() else {
+    let Some(mount) = mount_point() else {
         let failure = shared_mount::attempt().and_then(|attempt| attempt.failure);
         return failed(failure.unwrap_or_else(|| Note::new("mount-missing")));
     };
@@ -72,7 +72,7 @@ fn probe_export(watch: &Watch, due: bool) -> MountStatus {
         // A held lock is this host's own, from before a crash.
         _ => {
             // Some servers do not report their size.
-            let disk = disk::room(&mount).filter(|disk| disk.size > 0);
+            let disk = disk::usage_of_mount(&mount).filter(|disk| disk.size > 0);
             MountStatus { disk, at: clock::now(), ..MountStatus::default() }
         }
     }
@@ -85,15 +85,15 @@ pub fn watch(lift_fence: fn()) -> Result<(), Error> {
         let watch = read_config(MOUNT_DIR)?;
         let due = clock::now() >= next;
         let seen = if watch.bricks.is_empty() { probe_export(&watch, due) } else { probe_volume(&watch, due) };
-        publish(SEEN, &seen)?;
+        publish(STATUS_FILE, &seen)?;
         if due && seen.failure.is_none() {
             next = seen.at + Duration::from_millis(watch.every_ms);
         }
-        if seen.failure.is_some() && seen.at >= fence_lifted_at + PATIENCE {
+        if seen.failure.is_some() && seen.at >= fence_lifted_at + PROBE_TIMEOUT {
             lift_fence();
             fence_lifted_at = clock::now();
         }
-        std::thread::sleep(if seen.failure.is_some() { RETRY_INTERVAL } else { ROUND });
+        std::thread::sleep(if seen.failure.is_some() { RETRY_INTERVAL } else { PROBE_INTERVAL });
     }
     Ok(())
 }

@@ -9,7 +9,7 @@ use std::process::{Command, Stdio};
 use std::sync::{LazyLock, mpsc};
 use std::time::{Duration, Instant};
 
-use net::{LONGEST_LINE, sanitize_line};
+use net::{MAX_LINE_CHARS, sanitize_line};
 use secret::Secret;
 use wire::engines::PROGRAMS;
 use wire::upstream::Project;
@@ -20,7 +20,7 @@ const NOBODY: u32 = 65_534;
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Timeout for ordinary commands.
-pub const SHORT: Duration = Duration::from_secs(30);
+pub const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// What a program printed and how it ended.
 #[derive(Debug)]
@@ -46,17 +46,17 @@ pub fn run(program: &str, args: &[&str], limit: Duration) -> Result<Output, Erro
 }
 
 /// Like [`run`], for a list that begins with the program. `input` is its standard input.
-pub fn of_list(list: &[String], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
+pub fn run_argv(list: &[String], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
     run_list(list, input, None, limit)
 }
 
-/// Like [`of_list`], with standard input read from a file.
+/// Like [`run_argv`], with standard input read from a file.
 pub fn run_argv_with_input_file(list: &[String], input: Option<&Path>, limit: Duration) -> Result<Output, Error> {
     let read = |path| std::fs::read_to_string(path).map(Secret::new).map_err(Error::file("cannot read", path));
-    of_list(list, input.map(read).transpose()?.as_ref(), limit)
+    run_argv(list, input.map(read).transpose()?.as_ref(), limit)
 }
 
-/// Like [`of_list`], but root runs the program as the agent's account. For programs that other users may be able to
+/// Like [`run_argv`], but root runs the program as the agent's account. For programs that other users may be able to
 /// modify.
 pub fn run_argv_unprivileged(list: &[String], limit: Duration) -> Result<Output, Error> {
     let number = |list| names::number(list, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
@@ -312,7 +312,7 @@ fn stderr_tail(mut pipe: impl Read) -> Vec<String> {
             if *byte == b'\n' {
                 keep(&line);
                 line.clear();
-            } else if line.len() < 4 * (LONGEST_LINE + 1) {
+            } else if line.len() < 4 * (MAX_LINE_CHARS + 1) {
                 line.push(*byte);
             }
         }
@@ -356,7 +356,7 @@ mod tests {
             format!("--------------\nBINLOG '\n{data}\n'/*!*/;\n--------------\n\nERROR 2006 (HY000): gone\x1b[2J\n");
         let words = stderr_tail(said.as_bytes());
         assert_eq!(error_summary(&words), "ERROR 2006 (HY000): gone [2J");
-        assert!(words.iter().all(|w| w.chars().count() <= LONGEST_LINE + 1), "nothing long is kept");
+        assert!(words.iter().all(|w| w.chars().count() <= MAX_LINE_CHARS + 1), "nothing long is kept");
         assert_eq!(error_summary(&stderr_tail(&b"no such file\nreally"[..])), "no such file; really");
     }
 }

@@ -16,7 +16,7 @@ use crate::mounts;
 const MIB: u64 = 1 << 20;
 
 /// The filesystem that contains a directory; `None` if the directory does not exist or cannot be queried.
-pub fn under(directory: &Path) -> Option<Disk> {
+pub fn usage_of_directory(directory: &Path) -> Option<Disk> {
     // Other accounts cannot enter an engine's private directory, so the nearest accessible ancestor is queried.
     let seen = directory.ancestors().map(rustix::fs::statvfs).find(|seen| !matches!(seen, Err(Errno::ACCESS)))?.ok()?;
     let mount = mount_point_of(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned()));
@@ -24,7 +24,7 @@ pub fn under(directory: &Path) -> Option<Disk> {
 }
 
 /// The usage of the filesystem at `mount`, from a single `statvfs` call.
-pub fn room(mount: &Path) -> Option<Disk> {
+pub fn usage_of_mount(mount: &Path) -> Option<Disk> {
     Some(sizes(mount.to_owned(), &rustix::fs::statvfs(mount).ok()?))
 }
 
@@ -42,12 +42,12 @@ fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
 
 /// Probes whether an engine has space to write in the directory. Passes if the directory does not exist yet.
 pub fn probe_free_space(directory: &Path) -> ProbeResult {
-    under(directory).map_or_else(ProbeResult::good, |disk| assess_usage(directory, &disk))
+    usage_of_directory(directory).map_or_else(ProbeResult::good, |disk| assess_usage(directory, &disk))
 }
 
 /// Whether a directory is known to have run out of blocks or inodes.
-pub fn full(directory: &Path) -> bool {
-    room(directory).is_some_and(|disk| disk.full() || disk.inodes.is_some_and(Inodes::exhausted))
+pub fn is_full(directory: &Path) -> bool {
+    usage_of_mount(directory).is_some_and(|disk| disk.full() || disk.inodes.is_some_and(Inodes::exhausted))
 }
 
 /// Writes one block to an unnamed file in the directory, and waits until it is on disk.
@@ -74,7 +74,7 @@ pub(crate) fn assess_usage(directory: &Path, disk: &Disk) -> ProbeResult {
         ProbeResult::bad(note("disk-full"))
     } else if let Some(inodes) = disk.inodes.filter(|inodes| inodes.exhausted()) {
         ProbeResult::bad(inode_note(wire::code::DISK_INODES_EXHAUSTED, inodes))
-    } else if disk.tight() {
+    } else if disk.is_nearly_full() {
         ProbeResult { note: Some(note("disk-filling")), ..ProbeResult::good() }
     } else {
         let scarce = disk.inodes.filter(|inodes| inodes.scarce());
@@ -110,7 +110,7 @@ fn database_log_bytes(directory: &Path) -> u64 {
 
 /// Whether a path is on the root filesystem or that of the database. If the path does not exist yet, its nearest
 /// existing ancestor decides.
-pub fn own_disk(path: &Path) -> bool {
+pub fn is_on_root_or_database_disk(path: &Path) -> bool {
     let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).ok();
     let of = path.ancestors().find_map(device);
     [Path::new("/"), Path::new(components::server::DATA)].into_iter().filter_map(device).any(|d| Some(d) == of)
@@ -152,7 +152,7 @@ mod tests {
 
     #[test]
     fn the_filesystem_of_a_directory_is_found() {
-        assert_eq!(under(Path::new("/proc/self")).unwrap().mount, Path::new("/proc"));
-        assert_eq!(under(Path::new("/nonexistent/quorate")), None);
+        assert_eq!(usage_of_directory(Path::new("/proc/self")).unwrap().mount, Path::new("/proc"));
+        assert_eq!(usage_of_directory(Path::new("/nonexistent/quorate")), None);
     }
 }

@@ -12,7 +12,7 @@ pub fn read<T: DeserializeOwned>(path: impl AsRef<Path>) -> Option<T> {
     serde_json::from_slice(&fs::read(path).ok()?).ok()
 }
 
-pub fn configured<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
+pub fn read_required<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
     read(path).ok_or_else(|| Error::Damaged(format!("{} cannot be read", path.display())))
 }
 

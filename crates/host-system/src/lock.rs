@@ -79,7 +79,7 @@ impl Grant {
 }
 
 /// The highest token seen and the current holder, for the facts.
-pub fn look(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
+pub fn read_status(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
     let state = file::load(store)?;
     let now = BootTime::now();
     Ok((state.token, state.holder(&now).map(|g| g.shown(&now))))

@@ -11,11 +11,11 @@ use crate::{Error, json_file};
 const AGENT_DIR: &str = wire::history::DIRECTORY;
 
 /// The newer of the list that the operator wrote here and the one that the agent learned from other hosts.
-pub fn maintained() -> Maintenance {
+pub fn current_list() -> Maintenance {
     newest_in([AGENT_DIR, STATE_DIR].map(Path::new))
 }
 
-/// Makes a list from another host visible to all callers of [`maintained`].
+/// Makes a list from another host visible to all callers of [`current_list`].
 pub fn save_learned(list: &Maintenance) -> Result<(), Error> {
     json_file::publish(Path::new(AGENT_DIR).join(FILE), list)
 }

@@ -31,11 +31,11 @@ impl Mount {
 }
 
 pub fn all() -> Vec<Mount> {
-    of("self")
+    of_process("self")
 }
 
 /// The mounts that a process sees.
-pub fn of(process: &str) -> Vec<Mount> {
+pub fn of_process(process: &str) -> Vec<Mount> {
     read_table(process).unwrap_or_default()
 }
 

@@ -44,11 +44,11 @@ const NO_ROUTE: u32 = 0x200;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change<'s> {
     /// Adds an element, which expires after `life` if that is given. An existing element keeps its expiry time.
-    Put { set: &'s str, key: Vec<u8>, life: Option<Duration> },
+    Add { set: &'s str, key: Vec<u8>, life: Option<Duration> },
     /// Deletes an existing element.
-    Take { set: &'s str, key: Vec<u8> },
+    Delete { set: &'s str, key: Vec<u8> },
     /// Flushes the set.
-    Empty { set: &'s str },
+    Flush { set: &'s str },
 }
 
 /// Applies the changes atomically, in one transaction.
@@ -121,17 +121,17 @@ fn transaction(table: &str, changes: &[Change<'_>]) -> Vec<u8> {
     let mut all = Message::new(BEGIN, REQUEST, 0, &frame).done();
     for (number, change) in (1..).zip(changes) {
         let (kind, flags, set) = match change {
-            Change::Put { set, .. } => (NEW_ELEMENT, CREATE, set),
-            Change::Take { set, .. } | Change::Empty { set } => (DELETE_ELEMENT, 0, set),
+            Change::Add { set, .. } => (NEW_ELEMENT, CREATE, set),
+            Change::Delete { set, .. } | Change::Flush { set } => (DELETE_ELEMENT, 0, set),
         };
         let mut message = Message::new(kind, REQUEST | ACK | flags, number, &[INET, 0, 0, 0]);
         message.attribute(1, &nul_terminated(table));
         message.attribute(2, &nul_terminated(set));
-        if let Change::Put { key, .. } | Change::Take { key, .. } = change {
+        if let Change::Add { key, .. } | Change::Delete { key, .. } = change {
             message.nested(3, |list| {
                 list.nested(1, |element| {
                     element.nested(1, |data| data.attribute(1, key));
-                    if let Change::Put { life: Some(life), .. } = change {
+                    if let Change::Add { life: Some(life), .. } = change {
                         let millis = u64::try_from(life.as_millis()).unwrap_or(u64::MAX);
                         element.attribute(4, &millis.to_be_bytes());
                     }
@@ -275,9 +275,9 @@ mod tests {
         let life = Some(Duration::from_millis(3500));
         let key = || 3306_u16.to_be_bytes().to_vec();
         let changes = [
-            Change::Put { set: "open", key: key(), life },
-            Change::Take { set: "open", key: key() },
-            Change::Empty { set: "open" },
+            Change::Add { set: "open", key: key(), life },
+            Change::Delete { set: "open", key: key() },
+            Change::Flush { set: "open" },
         ];
         let names = "06000100 74000000 09000200 6f70656e 00000000";
         assert_eq!(
@@ -329,6 +329,6 @@ mod tests {
     fn a_rejected_request_is_an_error() {
         let nowhere = Address { bytes: vec![192, 0, 2, 1], prefix: 32, interface: 0x7fff_fff0 };
         assert!(remove_address(&nowhere).is_err());
-        assert!(change("quorate_no_such_table", &[Change::Empty { set: "none" }]).is_err());
+        assert!(change("quorate_no_such_table", &[Change::Flush { set: "none" }]).is_err());
     }
 }

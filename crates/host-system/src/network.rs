@@ -102,7 +102,7 @@ fn parse_arp_table(table: &str) -> Vec<ArpEntry> {
 /// A datagram to the discard port triggers an ARP request, and the reply appears in the neighbour table.
 pub fn resolve_mac(address: IpAddr) -> Option<String> {
     // A cached entry from a previous owner of the address must not count as a reply.
-    let _ = command::run("ip", &["neighbour", "flush", "to", &address.to_string()], command::SHORT);
+    let _ = command::run("ip", &["neighbour", "flush", "to", &address.to_string()], command::DEFAULT_TIMEOUT);
     let socket = UdpSocket::bind(("0.0.0.0", 0)).ok()?;
     let deadline = Instant::now() + Duration::from_millis(1200);
     while Instant::now() < deadline {
@@ -143,7 +143,7 @@ pub fn close(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> Result<io::R
     command::succeed(
         "ss",
         &[&["--kill", "--tcp", "--numeric", "state", "connected"], filter].concat(),
-        command::SHORT,
+        command::DEFAULT_TIMEOUT,
     )?;
     Ok(shut_down(procfs::pids()?, |socket| before.contains(&socket.inode)))
 }

@@ -36,7 +36,7 @@ pub fn local() -> Option<NetworkReport> {
 }
 
 /// The verdict on this host's link. While its agent is stopped, its `peers` still measure that link.
-pub fn own(host: &str, peers: impl FnOnce() -> Vec<IpAddr>) -> Option<NetworkReport> {
+pub fn own_link_report(host: &str, peers: impl FnOnce() -> Vec<IpAddr>) -> Option<NetworkReport> {
     local().or_else(|| from_peers(host, &peers()))
 }
 

@@ -8,7 +8,7 @@ use ::procfs::FromRead;
 use ::procfs::process::{self, Io, Stat};
 
 use crate::Error;
-use crate::command::{self, SHORT};
+use crate::command::{self, DEFAULT_TIMEOUT};
 
 /// A process as reported by `/proc`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ impl Process {
     }
 
     /// Whether the process has exited since this value was read.
-    pub fn gone(&self) -> bool {
+    pub fn has_exited(&self) -> bool {
         Self::read(self.pid).is_none_or(|now| now.start_time != self.start_time || now.ended())
     }
 }
@@ -132,7 +132,7 @@ fn is_in_cgroup(line: &str, group: &str) -> bool {
 }
 
 pub fn property(unit: &str, names: &str) -> Result<String, Error> {
-    Ok(command::succeed("systemctl", &["show", "-p", names, "--value", "--", unit], SHORT)?.stdout)
+    Ok(command::succeed("systemctl", &["show", "-p", names, "--value", "--", unit], DEFAULT_TIMEOUT)?.stdout)
 }
 
 #[cfg(test)]

@@ -44,7 +44,7 @@ pub fn read_progress(store: &Store) -> Result<Progress, Error> {
     if let Some(RunRecord { begun, since_ms }) = &mut noted {
         let done = journal::completed_steps(store, &begun.run, *since_ms);
         begun.steps.retain(|step| !done.contains(step));
-        begun.under_way = lock::look(store)?.1.is_some_and(|holder| holder.run == begun.run);
+        begun.under_way = lock::read_status(store)?.1.is_some_and(|holder| holder.run == begun.run);
     }
     Ok(Progress { generation: generation_in(store.root(), GENERATION_FILE), begun: noted.map(|n| n.begun) })
 }

@@ -34,7 +34,7 @@ fn newer(path: &Path, running: &str) -> Option<String> {
 /// Schedules the reboot with a delay, so that the caller gets the reply before the connection closes.
 pub fn schedule() -> Result<(), Error> {
     let order = ["--quiet", "--collect", "--on-active=1s", "systemctl", "reboot"];
-    command::succeed("systemd-run", &order, command::SHORT).map(drop)
+    command::succeed("systemd-run", &order, command::DEFAULT_TIMEOUT).map(drop)
 }
 
 #[cfg(test)]

@@ -55,7 +55,8 @@ pub fn relabel(path: &Path) -> Result<(), Error> {
 
 /// Additional settings for a unit that runs in the engine image.
 pub(crate) fn image_settings() -> Vec<String> {
-    let version = (!mode().is_empty()).then(|| command::run("systemctl", &["--version"], command::SHORT).ok());
+    let version =
+        (!mode().is_empty()).then(|| command::run("systemctl", &["--version"], command::DEFAULT_TIMEOUT).ok());
     version.flatten().map(|output| image_settings_for(&output.stdout)).unwrap_or_default()
 }
 

@@ -16,11 +16,11 @@ use crate::probes::unit;
 use crate::{clock, disk};
 
 /// The interval between a watcher's probe rounds.
-pub const ROUND: Duration = Duration::from_secs(1);
-/// How long a probe round may take, in addition to [`ROUND`], before the mount counts as hung.
-pub const PATIENCE: Duration = Duration::from_secs(2);
-pub const SEEN: &str = "/run/quorate-mount/seen.json";
-pub const ATTEMPT: &str = "/run/quorate-mount/attempt.json";
+pub const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a probe round may take, in addition to [`PROBE_INTERVAL`], before the mount counts as hung.
+pub const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+pub const STATUS_FILE: &str = "/run/quorate-mount/seen.json";
+pub const ATTEMPT_FILE: &str = "/run/quorate-mount/attempt.json";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MountStatus {
@@ -51,13 +51,13 @@ pub struct Attempt {
 
 impl Attempt {
     /// Does not compare the source: the kernel shows the name under which the export was first mounted, by any program.
-    pub fn has_made(&self, mount: &Mount) -> bool {
+    pub fn is_own_mount(&self, mount: &Mount) -> bool {
         self.point.as_ref() == Some(&mount.point) && ["nfs", "nfs4"].contains(&mount.kind.as_str())
     }
 }
 
 pub fn attempt() -> Option<Attempt> {
-    read(Path::new(ATTEMPT))
+    read(Path::new(ATTEMPT_FILE))
 }
 
 /// Whether this is a mount of the shared storage, or of a directory in it.
@@ -65,37 +65,38 @@ pub fn is_shared(mount: &Mount) -> bool {
     mount.source.strip_prefix("glusterfs:") == Some(SOURCE)
 }
 
-pub fn has_made(mount: &Mount) -> bool {
+pub fn is_own_mount(mount: &Mount) -> bool {
     is_shared(mount) && mount.root == Path::new("/")
 }
 
 /// Where the storage is mounted.
-pub fn mounted() -> Option<PathBuf> {
+pub fn mount_point() -> Option<PathBuf> {
     let attempt = attempt();
-    let ours = |mount: &Mount| has_made(mount) || attempt.as_ref().is_some_and(|attempt| attempt.has_made(mount));
+    let ours =
+        |mount: &Mount| is_own_mount(mount) || attempt.as_ref().is_some_and(|attempt| attempt.is_own_mount(mount));
     mounts::all().into_iter().find(ours).map(|mount| mount.point)
 }
 
 /// The reason, if the storage is deliberately left unmounted.
-pub fn held() -> Option<Note> {
+pub fn hold_reason() -> Option<Note> {
     Path::new(HELD).exists().then(|| Note::new("mount-held"))
 }
 
 pub fn probe() -> ProbeResult {
-    if let Some(note) = held() {
+    if let Some(note) = hold_reason() {
         return ProbeResult::bad(note);
     }
     if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::active).find(|runs| !runs.ok) {
         return stopped;
     }
-    assess_status(read(Path::new(SEEN)), clock::now(), attempt().map(|attempt| attempt.source))
+    assess_status(read(Path::new(STATUS_FILE)), clock::now(), attempt().map(|attempt| attempt.source))
 }
 
 /// `export` is the source of an NFS mount.
 fn assess_status(seen: Option<MountStatus>, now: Duration, export: Option<String>) -> ProbeResult {
     let Some(seen) = seen else { return ProbeResult::bad(Note::new("mount-missing")) };
     let silent = now.saturating_sub(seen.at);
-    if silent > ROUND + PATIENCE {
+    if silent > PROBE_INTERVAL + PROBE_TIMEOUT {
         let hangs = export.map_or(Note::new("mount-hangs"), |export| Note::new("export-hangs").with("export", export));
         ProbeResult::bad(hangs.with("seconds", silent.as_secs()))
     } else if let Some(failure) = seen.failure {
@@ -152,11 +153,11 @@ mod tests {
             kind: kind.to_owned(),
             source: "10.0.0.5:/a".to_owned(),
         };
-        assert!(attempt.has_made(&mount("nfs4", "/grdata")));
+        assert!(attempt.is_own_mount(&mount("nfs4", "/grdata")));
         assert!(
-            !attempt.has_made(&mount("nfs4", "/var/lib/kubelet/pods/1"))
-                && !attempt.has_made(&mount("ext4", "/grdata"))
+            !attempt.is_own_mount(&mount("nfs4", "/var/lib/kubelet/pods/1"))
+                && !attempt.is_own_mount(&mount("ext4", "/grdata"))
         );
-        assert!(!Attempt { point: None, ..attempt }.has_made(&mount("nfs4", "/grdata")));
+        assert!(!Attempt { point: None, ..attempt }.is_own_mount(&mount("nfs4", "/grdata")));
     }
 }

@@ -38,7 +38,7 @@ pub struct Manifest {
 pub struct Entry {
     /// [`wire::Resource::key`].
     pub key: String,
-    pub before: Before,
+    pub before: OriginalState,
     /// The fingerprint of the desired state that was last applied.
     #[serde(default)]
     pub left: Option<String>,
@@ -47,7 +47,7 @@ pub struct Entry {
 /// The state of a resource before Quorate first changed it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Before {
+pub enum OriginalState {
     Nothing,
     /// A file; its content is kept under `replaced/<sha256>`.
     File {
@@ -123,7 +123,12 @@ impl Store {
     }
 
     /// Records a resource's original state before its first change. Later calls keep the first record.
-    pub fn own(&self, cluster: &str, key: &str, before: impl FnOnce() -> Result<Before, Error>) -> Result<(), Error> {
+    pub fn record_original(
+        &self,
+        cluster: &str,
+        key: &str,
+        before: impl FnOnce() -> Result<OriginalState, Error>,
+    ) -> Result<(), Error> {
         let _guard = self.lock();
         let mut manifest =
             self.manifest()?.unwrap_or_else(|| Manifest { cluster: cluster.to_owned(), ..Manifest::default() });
@@ -176,21 +181,21 @@ impl Store {
     }
 
     /// The pending restart or reload of each unit.
-    pub fn debts(&self) -> Result<BTreeMap<String, UnitEffect>, Error> {
+    pub fn pending_effects(&self) -> Result<BTreeMap<String, UnitEffect>, Error> {
         Ok(self.read("debts.json")?.unwrap_or_default())
     }
 
     /// Records a pending restart or reload before a file changes. A restart takes precedence over a reload.
     pub fn add_pending_effect(&self, unit: &str, effect: UnitEffect) -> Result<(), Error> {
         let _guard = self.lock();
-        let mut debts = self.debts()?;
+        let mut debts = self.pending_effects()?;
         let pending = debts.entry(unit.to_owned()).or_insert(effect);
         *pending = (*pending).max(effect);
         self.write("debts.json", &debts)
     }
 
     /// Records that the unit has started with its current configuration, and clears its pending restart or reload.
-    pub fn came_up(&self, unit: &str) -> Result<(), Error> {
+    pub fn record_started(&self, unit: &str) -> Result<(), Error> {
         {
             let _guard = self.lock();
             if let Some(mut manifest) = self.manifest()?
@@ -199,12 +204,12 @@ impl Store {
                 self.write("manifest.json", &manifest)?;
             }
         }
-        self.settle(unit)
+        self.clear_pending_effect(unit)
     }
 
-    pub fn settle(&self, unit: &str) -> Result<(), Error> {
+    pub fn clear_pending_effect(&self, unit: &str) -> Result<(), Error> {
         let _guard = self.lock();
-        let mut debts = self.debts()?;
+        let mut debts = self.pending_effects()?;
         if debts.remove(unit).is_some() { self.write("debts.json", &debts) } else { Ok(()) }
     }
 
@@ -326,11 +331,11 @@ mod tests {
     #[test]
     fn the_first_record_of_the_original_state_is_kept() {
         let (dir, store) = store();
-        store.own("demo", "file:/x", || Ok(Before::Nothing)).unwrap();
-        store.own("demo", "file:/x", || Ok(Before::Present)).unwrap();
+        store.record_original("demo", "file:/x", || Ok(OriginalState::Nothing)).unwrap();
+        store.record_original("demo", "file:/x", || Ok(OriginalState::Present)).unwrap();
         assert_eq!(
             store.manifest().unwrap().unwrap().entries,
-            vec![Entry { key: "file:/x".into(), before: Before::Nothing, left: None }]
+            vec![Entry { key: "file:/x".into(), before: OriginalState::Nothing, left: None }]
         );
         fs::remove_dir_all(dir).unwrap();
     }
@@ -340,9 +345,9 @@ mod tests {
         let (dir, store) = store();
         store.add_pending_effect("a.service", UnitEffect::Restart).unwrap();
         store.add_pending_effect("a.service", UnitEffect::Reload).unwrap();
-        assert_eq!(store.debts().unwrap()["a.service"], UnitEffect::Restart);
-        store.settle("a.service").unwrap();
-        assert!(store.debts().unwrap().is_empty());
+        assert_eq!(store.pending_effects().unwrap()["a.service"], UnitEffect::Restart);
+        store.clear_pending_effect("a.service").unwrap();
+        assert!(store.pending_effects().unwrap().is_empty());
         fs::remove_dir_all(dir).unwrap();
     }
 

@@ -19,18 +19,21 @@ pub fn reload() -> Result<(), Error> {
 
 /// How long a unit has been starting.
 pub fn starting_for(name: &str) -> Duration {
-    let since =
-        command::run("systemctl", &["show", "-p", "InactiveExitTimestampMonotonic", "--value", name], command::SHORT)
-            .ok()
-            .and_then(|o| o.stdout.trim().parse::<u64>().ok())
-            .map_or(Duration::ZERO, Duration::from_micros);
+    let since = command::run(
+        "systemctl",
+        &["show", "-p", "InactiveExitTimestampMonotonic", "--value", name],
+        command::DEFAULT_TIMEOUT,
+    )
+    .ok()
+    .and_then(|o| o.stdout.trim().parse::<u64>().ok())
+    .map_or(Duration::ZERO, Duration::from_micros);
     let now = rustix::time::clock_gettime(rustix::time::ClockId::Monotonic);
     Duration::from_secs(now.tv_sec.try_into().unwrap_or(0)).saturating_sub(since)
 }
 
 /// Whether a unit has a stop job. It keeps running, unaware of the job, until the units ordered after it have stopped.
 pub fn has_stop_job(name: &str) -> bool {
-    let jobs = command::run("systemctl", &["list-jobs", "--no-legend", "--full", "--", name], command::SHORT);
+    let jobs = command::run("systemctl", &["list-jobs", "--no-legend", "--full", "--", name], command::DEFAULT_TIMEOUT);
     jobs.is_ok_and(|jobs| jobs.stdout.lines().any(|job| job.split_whitespace().nth(2) == Some("stop")))
 }
 
@@ -56,7 +59,7 @@ pub fn unit(name: &str) -> UnitFacts {
 pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
     // Takes a third of the time of `show`, for which systemd computes every property of each unit.
     let list = [&["list-units", "--all", "--plain", "--no-legend", "--full", "--"], names].concat();
-    let answer = command::succeed("systemctl", &list, command::SHORT);
+    let answer = command::succeed("systemctl", &list, command::DEFAULT_TIMEOUT);
     let mut units = answer.as_ref().map(|o| parse_unit_list(&o.stdout)).unwrap_or_default();
     // A unit that systemd has not loaded is not running.
     for name in names.iter().filter(|name| answer.is_ok() && has_own_file(name)) {
@@ -123,7 +126,7 @@ fn show_output(names: &[&str]) -> String {
     const PROPERTIES: &str = "LoadState,ActiveState,SubState,InactiveEnterTimestampMonotonic,NeedDaemonReload,Result,\
                               CanReload,ConditionResult,MainPID";
     let arguments = [&["show", "-p", PROPERTIES, "--"], names].concat();
-    command::run("systemctl", &arguments, command::SHORT).map(|o| o.stdout).unwrap_or_default()
+    command::run("systemctl", &arguments, command::DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default()
 }
 
 fn properties(text: &str) -> BTreeMap<String, String> {

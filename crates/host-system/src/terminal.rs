@@ -28,13 +28,13 @@ pub(crate) fn with_line(line: &Secret) -> io::Result<(PtyMaster, File)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::command::{SHORT, succeed_with_password};
+    use crate::command::{DEFAULT_TIMEOUT, succeed_with_password};
 
     #[test]
     fn a_program_reads_the_password_from_a_terminal() {
         let read = |password: &str| {
             let script = r#"test -t 0 && read -r line && printf %s "$line""#;
-            succeed_with_password("sh", &["-c", script], &Secret::new(password.to_owned()), SHORT)
+            succeed_with_password("sh", &["-c", script], &Secret::new(password.to_owned()), DEFAULT_TIMEOUT)
         };
         assert_eq!(read("p:a \\\"$s").unwrap().stdout, "p:a \\\"$s");
         assert!(read("two\nlines").is_err());

@@ -40,7 +40,7 @@ impl Trust {
     }
 
     /// The client side, for the agent that receives from this address.
-    pub fn receiver(&self, from: IpAddr) -> Result<ClientConnection, Error> {
+    pub fn client_connection(&self, from: IpAddr) -> Result<ClientConnection, Error> {
         let (chain, key) = self.certificate_and_key()?;
         let config = ClientConfig::builder_with_provider(net::crypto::provider())
             .with_safe_default_protocol_versions()
@@ -55,7 +55,7 @@ impl Trust {
         let roots = Arc::new(self.roots().map_err(certificate_error)?);
         let verifier = WebPkiClientVerifier::builder_with_provider(roots, Arc::clone(&provider)).build();
         let builder =
-            ServerConfig::builder_with_details(provider, PlausibleTime::of(&chain).map_err(certificate_error)?);
+            ServerConfig::builder_with_details(provider, PlausibleTime::for_chain(&chain).map_err(certificate_error)?);
         let builder = builder.with_safe_default_protocol_versions().map_err(certificate_error)?;
         builder
             .with_client_cert_verifier(verifier.map_err(certificate_error)?)
@@ -75,7 +75,7 @@ impl Trust {
         let (chain, key) = self.certificate_and_key()?;
         ClientConfig::builder_with_details(
             net::crypto::provider(),
-            PlausibleTime::of(&chain).map_err(certificate_error)?,
+            PlausibleTime::for_chain(&chain).map_err(certificate_error)?,
         )
         .with_safe_default_protocol_versions()
         .and_then(|c| c.with_root_certificates(self.roots()?).with_client_auth_cert(chain, key))
@@ -99,7 +99,7 @@ impl Trust {
 }
 
 /// Whether the peer's certificate is valid for this address.
-pub fn is_at(connection: &ServerConnection, address: IpAddr) -> bool {
+pub fn is_peer_valid_for(connection: &ServerConnection, address: IpAddr) -> bool {
     let certificate = connection.peer_certificates().and_then(|chain| chain.first());
     let parsed = certificate.and_then(|c| ParsedCertificate::try_from(c).ok());
     parsed.is_some_and(|p| verify_server_name(&p, &ServerName::from(address)).is_ok())

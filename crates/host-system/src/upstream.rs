@@ -54,7 +54,8 @@ pub fn configured_etcd() -> Option<String> {
 }
 
 fn main_program(unit: &str) -> Option<PathBuf> {
-    let shown = command::run("systemctl", &["show", "--property=MainPID", "--value", unit], command::SHORT).ok()?;
+    let shown =
+        command::run("systemctl", &["show", "--property=MainPID", "--value", unit], command::DEFAULT_TIMEOUT).ok()?;
     let words = fs::read_to_string(format!("/proc/{}/cmdline", shown.stdout.trim().parse::<u32>().ok()?)).ok()?;
     // Until it executes the program, the process is a copy of systemd with a name in parentheses.
     words.split('\0').next().filter(|program| program.starts_with('/')).map(PathBuf::from)

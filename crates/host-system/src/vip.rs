@@ -24,7 +24,7 @@ pub struct Vip {
 impl Vip {
     /// This virtual IP on the interface that now has the host's own address. Installers move that address to a bridge.
     #[must_use]
-    pub fn following(&self, own: Option<IpAddr>) -> Self {
+    pub fn on_current_interface(&self, own: Option<IpAddr>) -> Self {
         Self { interface: own.and_then(addresses::interface_of).unwrap_or_else(|| self.interface.clone()), ..*self }
     }
 
@@ -37,11 +37,11 @@ impl Vip {
     }
 
     /// Removes the address without notifying its clients. Another program may have copied it to other interfaces.
-    pub fn leave(&self) -> Result<(), Error> {
+    pub fn release(&self) -> Result<(), Error> {
         self.copies().and_then(|copies| copies.iter().try_for_each(Assignment::remove)).map_err(|e| self.failed(&e))
     }
 
-    pub fn held(&self) -> bool {
+    pub fn is_held(&self) -> bool {
         self.copies().is_ok_and(|copies| !copies.is_empty())
     }
 

@@ -21,7 +21,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
     // Listing the ports is expensive: it scans the kernel's connection table and every process's open files.
     let needs_ports = wanted.iter().any(|query| matches!(query, FactQuery::Firewall(_)));
     let manifest = store.manifest()?;
-    let (token, holder) = lock::look(store)?;
+    let (token, holder) = lock::read_status(store)?;
     let release = text("/etc/os-release");
     let field = |name: &str| {
         release
@@ -59,7 +59,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         token,
         unfinished: journal::unfinished(store),
         progress: progress::read_progress(store)?,
-        maintenance: host_system::maintenance::maintained(),
+        maintenance: host_system::maintenance::current_list(),
         users: host_system::names::users(),
         groups: host_system::names::groups(),
         links: host_system::image::links::gather(),

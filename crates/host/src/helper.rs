@@ -21,10 +21,10 @@ use wire::database::replication::{AgentReply, AgentRequest};
 use wire::etcd::snapshot::{EtcdInstance, SnapshotReply, SnapshotRequest};
 use wire::history::Topic;
 use wire::maintenance::Drain;
-use wire::message::Hold;
+use wire::message::Breakpoint;
 use wire::{
-    Act, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource, STATE_DIR,
-    StepResult, code, frame,
+    Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource, STATE_DIR,
+    StepRequest, StepResult, code, frame,
 };
 
 use crate::{facts, faults, in_progress, maintenance, probes, resources, revert, rollback, validation, withdraw};
@@ -118,7 +118,7 @@ fn read_request(input: &mut impl BufRead) -> Result<Option<Envelope<Request>>, B
         Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
         Err(e) => return Err(e.into()),
     }
-    let (mut rest, mut head) = (input.take(frame::announced(prefix)? as u64), Vec::new());
+    let (mut rest, mut head) = (input.take(frame::payload_len(prefix)? as u64), Vec::new());
     rest.read_until(0, &mut head)?;
     let mut tail = Vec::with_capacity(usize::try_from(rest.limit())?);
     rest.read_to_end(&mut tail)?;
@@ -176,7 +176,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         }
         Request::Kept => {
             let (state, progress) = (store.state()?, progress::read_progress(store)?);
-            let (maintenance, image) = (host_system::maintenance::maintained(), image::current());
+            let (maintenance, image) = (host_system::maintenance::current_list(), image::current());
             Reply::Kept(Box::new(HostRecord { state, progress, maintenance, image }))
         }
         Request::Revisions => Reply::Revisions(store.revisions()),
@@ -187,7 +187,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             Reply::Noted
         }
         Request::Maintenance { me, list } => {
-            maintenance::note(store, &me, &list)?;
+            maintenance::record_list(store, &me, &list)?;
             Reply::Noted
         }
         Request::FenceNode { node, removed } => {
@@ -237,7 +237,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         Request::Inject(injection) => {
             lock::check_fencing_token(store, injection.token)?;
             // Recorded first, because nothing can be written after a reset.
-            history::notice(Topic::Fault, None, injection.fault.note());
+            history::record_event(Topic::Fault, None, injection.fault.note());
             faults::inject(store, &injection)?;
             Reply::Injected
         }
@@ -258,14 +258,14 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         }
         Request::Backup(request) => {
             let is_disconnected = || connection.ended.load(Ordering::SeqCst);
-            Reply::Backup(Box::new(host_backup::answer(
+            Reply::Backup(Box::new(host_backup::handle_request(
                 request,
                 &is_disconnected,
                 host_storage::glusterfs::peers::ensure_current,
             )?))
         }
         Request::Import(request) => {
-            Reply::Import(Box::new(host_import::answer(request, &|| connection.ended.load(Ordering::SeqCst))?))
+            Reply::Import(Box::new(host_import::handle_request(request, &|| connection.ended.load(Ordering::SeqCst))?))
         }
         Request::Snapshot(request) => Reply::Snapshot(snapshot(request)?),
         Request::EnginesHeld { digest } => {
@@ -297,9 +297,9 @@ fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
     match request {
         SnapshotRequest::Take(of) => {
             let client = host_etcd::Client::new(&if of == EtcdInstance::Cluster {
-                host_etcd::own()
+                host_etcd::local_access()
             } else {
-                host_etcd::of_kubernetes()
+                host_etcd::kubernetes_access()
             });
             host_etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
         }
@@ -319,7 +319,7 @@ fn forward_to_agent(request: &AgentRequest) -> Reply {
     {
         return Reply::Database(AgentReply::Refused(Note::new("switchover-while-loading").with("what", what)));
     }
-    match agent::ask(request) {
+    match agent::send_request(request) {
         Ok(reply) => Reply::Database(reply),
         Err(error) => Reply::Refused(Note::new("agent-socket-silent").with("error", error)),
     }
@@ -339,7 +339,7 @@ impl Progress {
     }
 }
 
-fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> StepResult {
+fn act_within_limit(store: &Store, act: StepRequest, connection: &Arc<Connection>) -> StepResult {
     let begun = Instant::now();
     let limit = Duration::from_millis(act.timeout_ms);
     let progress = Arc::new(Progress {
@@ -366,10 +366,10 @@ fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> St
     StepResult { changed, failure, warnings, took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX) }
 }
 
-fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
+fn perform(store: &Store, act: &StepRequest, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
     lock::check_fencing_token(store, act.token)?;
     journal::append(store, &act.run, &act.step, Outcome::Intent)?;
-    pause_for_test(act, Hold::BeforeAction);
+    pause_for_test(act, Breakpoint::BeforeAction);
     let outcome = apply_all(store, act, progress, changed).map_err(|error| blame_settings(act, error));
     // After a lost lock, the staged files are those of the next run.
     if act.resources.iter().any(|r| matches!(r, Resource::Upload(_)))
@@ -377,7 +377,7 @@ fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<Stri
     {
         host_system::resources::upload::discard_staged(store);
     }
-    pause_for_test(act, Hold::BeforeResult);
+    pause_for_test(act, Breakpoint::BeforeResult);
     let entry = match &outcome {
         Ok(()) => Outcome::Done,
         Err(error) => Outcome::Failed(error.note().to_string()),
@@ -387,7 +387,7 @@ fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<Stri
 }
 
 /// Attributes a server's failure to start to the settings, if this step contains them.
-fn blame_settings(act: &Act, error: Error) -> Error {
+fn blame_settings(act: &StepRequest, error: Error) -> Error {
     let why = error.note();
     let new = act.resources.iter().any(|resource| matches!(resource, Resource::ServerSettings { .. }));
     if new && [code::UNIT_FAILED, code::STEP_STUCK].contains(&why.code.as_str()) {
@@ -396,7 +396,7 @@ fn blame_settings(act: &Act, error: Error) -> Error {
     error
 }
 
-fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
+fn apply_all(store: &Store, act: &StepRequest, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
     let mut fingerprints = BTreeMap::new();
     let replacements = std::path::Path::new(in_progress::DIRECTORY);
     while in_progress::has_other_run(replacements, act.token) {
@@ -410,7 +410,7 @@ fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<St
     let applied = if act.rolls_back {
         let _replacing = in_progress::begin(replacements, act.token)?;
         // A failure of one unit does not skip the others.
-        let mut apply = |part: Act| {
+        let mut apply = |part: StepRequest| {
             let mut done = BTreeMap::new();
             rollback::replace(store, &part, |some| apply_each(store, some, progress, changed, &mut done))?;
             fingerprints.append(&mut done);
@@ -427,7 +427,7 @@ fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<St
 
 fn apply_each(
     store: &Store,
-    act: &Act,
+    act: &StepRequest,
     progress: &Progress,
     changed: &mut Vec<String>,
     fingerprints: &mut BTreeMap<String, String>,
@@ -497,7 +497,7 @@ fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::T
 /// Tells a test that the helper has paused and can be killed. The file does not survive a power loss.
 const PAUSE_MARKER: &str = "/run/quorate-held";
 
-fn pause_for_test(act: &Act, point: Hold) {
+fn pause_for_test(act: &StepRequest, point: Breakpoint) {
     if act.hold == Some(point) {
         let _ = fs::write(PAUSE_MARKER, format!("{} {}\n", act.run, act.step));
         loop {

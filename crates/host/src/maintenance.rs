@@ -14,11 +14,11 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Stores the list. If it includes this host, transfers etcd leadership away; the agent hands over the other roles.
-pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
+pub fn record_list(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
     let text = serde_json::to_vec(list).unwrap_or_default();
     // World-readable, because the agent runs as its own user.
     replace(&store.root().join(FILE), &text, 0o644)?;
-    for own in [host_etcd::own(), host_etcd::of_kubernetes()].iter().filter(|_| list.has(me)) {
+    for own in [host_etcd::local_access(), host_etcd::kubernetes_access()].iter().filter(|_| list.has(me)) {
         if let Err(trouble) = transfer_etcd_leadership(own, list) {
             // The other members elect a leader anyway when this one stops.
             tracing::warn!(?trouble, "cannot transfer etcd leadership away from this host");
@@ -55,7 +55,7 @@ fn is_reachable(own: &Access, member: &EtcdMember) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use wire::maintenance::Maintained;
+    use wire::maintenance::MaintenanceEntry;
 
     use super::*;
 
@@ -63,7 +63,7 @@ mod tests {
     fn etcd_leadership_skips_learners_and_drained_hosts() {
         let member = |(name, learner): (&str, bool)| EtcdMember { name: name.into(), learner, ..EtcdMember::default() };
         let members = [("node1", false), ("node2", false), ("node3", true), ("node4", false)].map(member);
-        let drained = |host: &str| Maintained { host: host.into(), since_ms: 0, by: String::new(), quiet: false };
+        let drained = |host: &str| MaintenanceEntry { host: host.into(), since_ms: 0, by: String::new(), quiet: false };
         let list = Maintenance { changed_ms: 1, hosts: ["node1", "node2"].map(drained).into() };
         assert_eq!(candidates(members.into(), &list).map(|candidate| candidate.name).collect::<Vec<_>>(), ["node4"]);
     }

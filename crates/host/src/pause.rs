@@ -61,7 +61,7 @@ pub fn maintain() -> Result<(), Error> {
         Ok(commands) => commands.iter().try_for_each(|command| execute(command)),
         Err(successor) => {
             release(&servers)?;
-            history::notice_repair(None, Note::new("pause-superseded").with("host", successor));
+            history::record_repair(None, Note::new("pause-superseded").with("host", successor));
             Ok(())
         }
     }

@@ -24,9 +24,10 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Unit(name) => Fact::Unit(systemd::unit(name)),
         FactQuery::File(path) => Fact::File(fs::read_to_string(path).ok()),
         FactQuery::Exists(path) => Fact::Exists(fs::exists(path).unwrap_or(false)),
-        FactQuery::Directory(path) => {
-            Fact::Directory(wire::DirectoryFacts { exists: path.is_dir(), own_disk: disk::own_disk(path) })
-        }
+        FactQuery::Directory(path) => Fact::Directory(wire::DirectoryFacts {
+            exists: path.is_dir(),
+            own_disk: disk::is_on_root_or_database_disk(path),
+        }),
         FactQuery::Packages(names) => {
             Fact::Packages(package::versions(names).into_iter().chain(host_system::image::versions(names)).collect())
         }
@@ -45,12 +46,14 @@ fn answer(query: &FactQuery) -> Fact {
             Err("no certificate yet".to_owned())
         }),
         FactQuery::Answers(address) => Fact::Answers(network::resolve_mac(*address)),
-        FactQuery::External { server, schemas } => Fact::External(external::look(server, schemas)),
+        FactQuery::External { server, schemas } => Fact::External(external::collect_facts(server, schemas)),
         FactQuery::Firewall(openings) => Fact::Firewall(firewall::refusal(openings)),
-        FactQuery::Disk(directory) => Fact::Disk(disk::under(directory)),
+        FactQuery::Disk(directory) => Fact::Disk(disk::usage_of_directory(directory)),
         FactQuery::Printed { run, input } => Fact::Printed(command_output(run, input.as_deref())),
-        FactQuery::ServerSettings { path, content } => Fact::ServerSettings(mariadb::settings::refused(path, content)),
-        FactQuery::OtherServer { from_image } => Fact::Obstacle(mariadb::neighbours::in_the_way(*from_image)),
+        FactQuery::ServerSettings { path, content } => {
+            Fact::ServerSettings(mariadb::settings::find_rejection(path, content))
+        }
+        FactQuery::OtherServer { from_image } => Fact::Obstacle(mariadb::neighbours::find_conflict(*from_image)),
         FactQuery::InheritedOptions => Fact::Obstacle(mariadb::inherited::options()),
         FactQuery::ServiceCheck { name, check, published } => {
             Fact::Obstacle(host_service::check_refusal(name, check, published))
@@ -58,16 +61,18 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::check_requirements(*oldest, modules)),
         FactQuery::Brick(directory) => Fact::Brick(glusterfs::brick::facts(directory)),
         FactQuery::MountPoint(path) => Fact::Obstacle(host_storage::mount_point::obstacle(path)),
-        FactQuery::Export(examination) => Fact::Export(host_storage::nfs::examine::unless_mounted(examination)),
-        FactQuery::TrustedPage(url) => Fact::Page(net::web::trusted_page(url).map_err(|error| error.to_string())),
-        FactQuery::Page(url) => Fact::Page(net::web::page(url).map_err(|error| error.to_string())),
+        FactQuery::Export(examination) => Fact::Export(host_storage::nfs::examine::check_unless_mounted(examination)),
+        FactQuery::TrustedPage(url) => {
+            Fact::Page(net::web::fetch_page_verified(url).map_err(|error| error.to_string()))
+        }
+        FactQuery::Page(url) => Fact::Page(net::web::fetch_page_unverified(url).map_err(|error| error.to_string())),
         FactQuery::Vrids => Fact::Vrids(network::vrids(None).unwrap_or_default()),
         FactQuery::VridsAt(address) => Fact::Vrids(network::vrids(Some(*address)).unwrap_or_default()),
     }
 }
 
 fn command_output(run: &[String], input: Option<&Path>) -> Result<String, String> {
-    let output = command::run_argv_with_input_file(run, input, command::SHORT).map_err(|e| e.to_string())?;
+    let output = command::run_argv_with_input_file(run, input, command::DEFAULT_TIMEOUT).map_err(|e| e.to_string())?;
     let message = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
     if output.success { Ok(output.stdout) } else { Err(net::sanitize_line(message)) }
 }

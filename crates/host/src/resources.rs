@@ -15,7 +15,7 @@ use host_system::resources::{
     account, backup_credentials, block, certificate, command, container_image, file, kernel, package, program, selinux,
     unit, upload,
 };
-use host_system::store::{Before, Store, hex};
+use host_system::store::{OriginalState, Store, hex};
 use host_system::validate::Candidate;
 use host_system::{Error, firewall, image, systemd};
 use secret::Secret;
@@ -170,16 +170,16 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
             Resource::ExternalSchema { .. } => {}
             Resource::Piloted { unit, address } => piloted::adopt(store, cluster, unit, address.as_deref())?,
             // Record that it was already in the desired state, so that uninstalling leaves it.
-            _ => store.own(cluster, &resource.key(), || Ok(Before::Present))?,
+            _ => store.record_original(cluster, &resource.key(), || Ok(OriginalState::Present))?,
         }
         return Ok(false);
     }
     // Validate before a restart becomes pending, because the server would not start with invalid settings.
     if let Resource::ServerSettings { content, .. } = resource {
-        settings::understood(content)?;
+        settings::validate(content)?;
     }
     let changes = if let Difference::Differs(changes) = &difference { changes.as_slice() } else { &[] };
-    let touched = resource.touched_by(changes);
+    let touched = resource.triggered_by(changes);
     for touch in touched {
         store.add_pending_effect(&touch.unit, touch.effect)?;
     }
@@ -270,8 +270,8 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
     }
     for touch in touched {
         // A stopped unit reads the change when it starts, so it needs no restart.
-        if unit::at_rest(&touch.unit) {
-            store.settle(&touch.unit)?;
+        if unit::is_stopped(&touch.unit) {
+            store.clear_pending_effect(&touch.unit)?;
         }
     }
     Ok(true)

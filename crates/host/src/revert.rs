@@ -15,7 +15,7 @@ use host_system::store::{self, Store};
 use host_system::{Error, resources, systemd};
 use serde::{Deserialize, Serialize};
 use wire::kubernetes::Work;
-use wire::{Act, Note, Resource, UnitEffect, code};
+use wire::{Note, Resource, StepRequest, UnitEffect, code};
 
 use crate::units;
 
@@ -88,13 +88,14 @@ struct Checkpoint {
 impl Checkpoint {
     fn load(store: &Store, name: &str) -> Option<Self> {
         let saved: Self = Store::new(DIRECTORY).read(name).ok()??;
-        (store.debts().ok()?.contains_key(name) && systemd::invocation(name)? == saved.invocation).then_some(saved)
+        (store.pending_effects().ok()?.contains_key(name) && systemd::invocation(name)? == saved.invocation)
+            .then_some(saved)
     }
 
     fn restore(&self, store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
         let files = || self.files.values().flatten();
         for removed in REMOVED.lock().unwrap_or_else(PoisonError::into_inner).iter() {
-            let is_input = validators::of_unit(name).is_some_and(|validator| validator.covers(&removed.path));
+            let is_input = validators::for_unit(name).is_some_and(|validator| validator.covers(&removed.path));
             if let Some(old) = &removed.version
                 && (is_input || files().any(|file| file.refers_to(&removed.path)))
             {
@@ -110,7 +111,7 @@ impl Checkpoint {
     /// For a unit that has not loaded the new files.
     fn restore_unused(&self, store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
         self.restore(store, cluster, name)?;
-        if self.outdated { Ok(()) } else { store.settle(name) }
+        if self.outdated { Ok(()) } else { store.clear_pending_effect(name) }
     }
 }
 
@@ -129,21 +130,21 @@ fn serves_data(name: &str) -> bool {
 /// Saves the files that a step is about to replace, for each running unit of the cluster that reads them.
 fn save(store: &Store, resources: &[Resource]) -> Result<BTreeMap<String, Checkpoint>, Error> {
     let mut saved = BTreeMap::new();
-    let touched: BTreeSet<_> = resources.iter().flat_map(Resource::touches).map(|touch| touch.unit.as_str()).collect();
+    let touched: BTreeSet<_> = resources.iter().flat_map(Resource::triggers).map(|touch| touch.unit.as_str()).collect();
     for name in touched {
         let Some(invocation) = systemd::invocation(name) else { continue };
         if !store.owns(&format!("unit:{name}"))? {
             continue;
         }
         let _guard = store.lock();
-        let outdated = store.debts()?.contains_key(name);
+        let outdated = store.pending_effects()?.contains_key(name);
         let mut checkpoint =
             Checkpoint::load(store, name).unwrap_or(Checkpoint { invocation, outdated, ..Checkpoint::default() });
         // Uploads can be too large for `/run`. They belong to services, which `rollback` restores.
         for resource in resources.iter().filter(|resource| !matches!(resource, Resource::Upload(_))) {
             let paths = resource.files();
-            let is_input = validators::of_unit(name).is_some_and(|it| paths.iter().any(|path| it.covers(path)));
-            if !is_input && !resource.touches().iter().any(|touch| touch.unit == name) {
+            let is_input = validators::for_unit(name).is_some_and(|it| paths.iter().any(|path| it.covers(path)));
+            if !is_input && !resource.triggers().iter().any(|touch| touch.unit == name) {
                 continue;
             }
             checkpoint.outdated |= paths.is_empty();
@@ -192,12 +193,12 @@ struct Activation<'a> {
 /// The part of a step that can be reverted.
 pub struct Transaction<'a> {
     store: &'a Store,
-    act: &'a Act,
+    act: &'a StepRequest,
     units: Vec<Activation<'a>>,
 }
 
 impl<'a> Transaction<'a> {
-    pub fn begin(store: &'a Store, act: &'a Act) -> Result<Self, Error> {
+    pub fn begin(store: &'a Store, act: &'a StepRequest) -> Result<Self, Error> {
         let mut transaction = Self { store, act, units: Vec::new() };
         // Services are replaced one by one in `rollback`, possibly with a stand-in.
         if act.rolls_back {

@@ -9,7 +9,7 @@ use host_database::mariadb;
 use host_system::resources::unit;
 use host_system::store::Store;
 use host_system::{Error, command, systemd};
-use wire::{Act, Note, Resource, UnitEffect, code};
+use wire::{Note, Resource, StepRequest, UnitEffect, code};
 
 use crate::revert::SavedFile;
 use crate::units;
@@ -23,7 +23,7 @@ struct PreviousState<'a> {
     invocations: Vec<Option<PathBuf>>,
 }
 
-fn units(act: &Act) -> impl Iterator<Item = &str> {
+fn units(act: &StepRequest) -> impl Iterator<Item = &str> {
     act.resources.iter().filter_map(|resource| match resource {
         Resource::Unit { name, .. } => Some(name.as_str()),
         _ => None,
@@ -31,28 +31,32 @@ fn units(act: &Act) -> impl Iterator<Item = &str> {
 }
 
 /// Splits a step into one part per unit, with the resources that affect that unit.
-pub fn by_unit(act: &Act) -> Vec<Act> {
+pub fn by_unit(act: &StepRequest) -> Vec<StepRequest> {
     let part = |name: &str| {
         let key = format!("unit:{name}");
         let of_it =
-            |resource: &&Resource| resource.key() == key || resource.touches().iter().any(|touch| touch.unit == name);
-        Act { resources: act.resources.iter().filter(of_it).cloned().collect(), ..act.clone() }
+            |resource: &&Resource| resource.key() == key || resource.triggers().iter().any(|touch| touch.unit == name);
+        StepRequest { resources: act.resources.iter().filter(of_it).cloned().collect(), ..act.clone() }
     };
     units(act).map(part).collect()
 }
 
 /// Applies one such part. If the unit is running and has a spare port, the new version must first work on that port,
 /// and serves there while the old one is replaced.
-pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<(), Error>) -> Result<(), Error> {
+pub fn replace(
+    store: &Store,
+    part: &StepRequest,
+    mut apply: impl FnMut(&StepRequest) -> Result<(), Error>,
+) -> Result<(), Error> {
     if units(part).any(is_only_instance) {
         return Ok(());
     }
     let former = PreviousState::capture(store, part)?;
     let (units, files) = part.resources.iter().cloned().partition(Resource::is_unit);
-    let [files, units] = [files, units].map(|resources| Act { resources, ..part.clone() });
+    let [files, units] = [files, units].map(|resources| StepRequest { resources, ..part.clone() });
     let restore = |error| former.restore(store, &part.cluster, error);
     apply(&files).map_err(restore)?;
-    let debts = store.debts()?;
+    let debts = store.pending_effects()?;
     let replaced = former.running.iter().find(|unit| debts.contains_key(**unit));
     let Some((old, temporary)) = replaced.and_then(|unit| Some((*unit, host_service::temporary_unit(unit)?))) else {
         return apply(&units).map_err(restore);
@@ -74,7 +78,7 @@ pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<
         return done.map_err(|error| Error::Noted(note(error)));
     }
     let stopped = set(false);
-    let _ = command::run("systemctl", &["reset-failed", &temporary], command::SHORT);
+    let _ = command::run("systemctl", &["reset-failed", &temporary], command::DEFAULT_TIMEOUT);
     done.and(stopped)
 }
 
@@ -104,7 +108,7 @@ fn note_with_log(error: &Error) -> Note {
 
 impl<'a> PreviousState<'a> {
     /// Captures the state before the step. Stops a unit in a restart loop, which would continue with its old files.
-    fn capture(store: &Store, act: &'a Act) -> Result<Self, Error> {
+    fn capture(store: &Store, act: &'a StepRequest) -> Result<Self, Error> {
         let mut running = Vec::new();
         for name in units(act) {
             host_service::hooks::await_announced(name);
@@ -115,7 +119,7 @@ impl<'a> PreviousState<'a> {
             }
         }
         let files = act.resources.iter().flat_map(Resource::files).map(SavedFile::read).collect::<Result<_, _>>()?;
-        let debts = store.debts()?;
+        let debts = store.pending_effects()?;
         let outdated = running.iter().copied().filter(|name| debts.contains_key(*name)).collect();
         let invocations = running.iter().map(|name| systemd::invocation(name)).collect();
         Ok(Self { files, running, outdated, invocations })
@@ -126,7 +130,7 @@ impl<'a> PreviousState<'a> {
     fn restore_after_temporary_failure(&self, store: &Store, error: Error) -> Error {
         let why = note_with_log(&error);
         let mut current = self.running.iter().filter(|name| !self.outdated.contains(name));
-        match self.restore_files().and_then(|()| current.try_for_each(|name| store.settle(name))) {
+        match self.restore_files().and_then(|()| current.try_for_each(|name| store.clear_pending_effect(name))) {
             Ok(()) if why.code != code::STEP_CANCELLED => {
                 Error::Noted(Note::new("rollback-beside").with_note("why", &why))
             }
@@ -168,9 +172,10 @@ impl<'a> PreviousState<'a> {
 
 /// The last log lines of the unit's latest invocation, without systemd's own messages.
 fn last_log_lines(unit: &str) -> Option<String> {
-    let _ = command::run("journalctl", &["--sync"], command::SHORT);
+    let _ = command::run("journalctl", &["--sync"], command::DEFAULT_TIMEOUT);
     let of = format!("_SYSTEMD_UNIT={unit}");
-    let read = command::run("journalctl", &[&of, "-n", "40", "--no-pager", "-o", "json"], command::SHORT).ok()?;
+    let read =
+        command::run("journalctl", &[&of, "-n", "40", "--no-pager", "-o", "json"], command::DEFAULT_TIMEOUT).ok()?;
     let entries: Vec<serde_json::Value> =
         read.stdout.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     let start = &entries.last()?["_SYSTEMD_INVOCATION_ID"];

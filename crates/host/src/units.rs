@@ -35,28 +35,28 @@ pub fn apply(
         } else if unit.active != "inactive" && unit.exists {
             mariadb::systemctl("stop", name)?;
         }
-        return store.settle(name);
+        return store.clear_pending_effect(name);
     }
     if start {
         prepare_start(name)?;
         // A unit that failed too often lately must still be startable by hand.
         if shown.get("InactiveEnterTimestampMonotonic").is_none_or(|ended| ended != "0") {
-            let _ = command::run("systemctl", &["reset-failed", name], command::SHORT);
+            let _ = command::run("systemctl", &["reset-failed", name], command::DEFAULT_TIMEOUT);
         }
         let arguments: &[&str] = if switch && enabled { &["--no-reload", "--now", "enable"] } else { &["start"] };
         match systemctl_with(arguments, "start", name, failure_log) {
             Err(_) if starts_by_itself(name) => {}
             started => started?,
         }
-    } else if let Some(effect) = store.debts()?.get(name) {
+    } else if let Some(effect) = store.pending_effects()?.get(name) {
         load_changes(name, *effect)?;
     }
-    store.came_up(name)
+    store.record_started(name)
 }
 
 fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
     let verb = if effect == UnitEffect::Restart { "restart" } else { "reload-or-restart" };
-    let Some(validator) = components::validators::of_unit(name) else { return mariadb::systemctl(verb, name) };
+    let Some(validator) = components::validators::for_unit(name) else { return mariadb::systemctl(verb, name) };
     validate::installed(validator)?;
     let before = processes::ids(name);
     mariadb::systemctl(verb, name)?;
@@ -72,7 +72,7 @@ fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
 fn starts_by_itself(unit: &str) -> bool {
     // A brick that waits for its peers or for a refill needs the units that are started after it.
     let is_waiting_brick = unit == wire::storage::BRICK_UNIT && glusterfs::admission::is_pending();
-    is_waiting_brick || (galera::is_held(unit) && galera::comes_back())
+    is_waiting_brick || (galera::is_held(unit) && galera::wait_for_restart())
 }
 
 /// Whether a unit may wait indefinitely, and ignores stop requests meanwhile.

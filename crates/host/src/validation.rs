@@ -18,7 +18,7 @@ pub struct Validation {
 impl Validation {
     pub fn new(resources: &[Resource]) -> Self {
         let files = resources.iter().flat_map(resources::candidates);
-        let files = files.filter(|file| validators::of_file(&file.path).is_some()).collect();
+        let files = files.filter(|file| validators::for_file(&file.path).is_some()).collect();
         Self { files, commands_run: BTreeSet::new() }
     }
 
@@ -30,7 +30,7 @@ impl Validation {
         }
         let mut warnings = Vec::new();
         for path in resource.files() {
-            let Some(validator) = validators::of_file(&path) else { continue };
+            let Some(validator) = validators::for_file(&path) else { continue };
             // Without a current file, tolerated problems cannot be distinguished from new ones, and nothing is replaced.
             let comparable = path.exists() || !matches!(validator.acceptance, Acceptance::NoNewErrors(_));
             if comparable && self.commands_run.insert(validator.command_for(&path)) {

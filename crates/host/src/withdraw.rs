@@ -7,7 +7,7 @@ use host_database::mariadb;
 use host_database::replication::piloted;
 use host_storage::glusterfs::brick;
 use host_system::resources::unit;
-use host_system::store::{self, Before, Entry, Store};
+use host_system::store::{self, Entry, OriginalState, Store};
 use host_system::{Error, command, image, journal, systemd};
 use wire::PROGRAM;
 
@@ -106,13 +106,13 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
     match (kind, &entry.before) {
         // Even if the labels existed before, because only an earlier cluster can have left them.
         ("selinux", _) => host_system::resources::selinux::remove(),
-        (_, Before::Present) => Ok(false),
-        ("unit", Before::Unit { enabled, active }) => {
+        (_, OriginalState::Present) => Ok(false),
+        ("unit", OriginalState::Unit { enabled, active }) => {
             let now = host_system::systemd::unit(name);
             if !now.exists {
                 return Ok(false);
             }
-            let active = *active && !piloted::is_piloted(name);
+            let active = *active && !piloted::is_agent_managed(name);
             // Also an inactive unit, whose start may be queued on a host that is still booting.
             if !active {
                 units::stop_without_peers(name)?;
@@ -131,7 +131,7 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
                 && host_system::systemd::unit(&service).active != "inactive"
             {
                 mariadb::systemctl("stop", &service)?;
-                let _ = command::run("systemctl", &["reset-failed", &service], command::SHORT);
+                let _ = command::run("systemctl", &["reset-failed", &service], command::DEFAULT_TIMEOUT);
             }
             if now.enabled != *enabled {
                 unit::enable(name, *enabled)?;
@@ -142,27 +142,27 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
             }
             Ok(true)
         }
-        ("file", Before::Nothing) => remove_file(Path::new(name)),
+        ("file", OriginalState::Nothing) => remove_file(Path::new(name)),
         ("program", _) => {
             let removed = remove_file(Path::new(PROGRAM))?;
             // The directory was created with the link. It stays if it contains other files.
             let _ = Path::new(PROGRAM).parent().map(fs::remove_dir);
             Ok(removed)
         }
-        ("file", Before::File { sha256, mode, owner, group }) => {
+        ("file", OriginalState::File { sha256, mode, owner, group }) => {
             let content = store.read_replaced(sha256)?;
             store::replace_with(Path::new(name), &content, *mode, |f| {
                 host_system::resources::set_owner(f, owner, group)
             })?;
             Ok(true)
         }
-        ("directory", Before::Nothing) => match fs::remove_dir(name) {
+        ("directory", OriginalState::Nothing) => match fs::remove_dir(name) {
             Ok(()) => Ok(true),
             // It contains files that Quorate did not create.
             Err(_) => Ok(false),
         },
         ("owner", _) if !Path::new(name).exists() => Ok(false),
-        ("directory" | "owner", Before::Directory { mode, owner, group }) => {
+        ("directory" | "owner", OriginalState::Directory { mode, owner, group }) => {
             host_system::resources::set_attributes(Path::new(name), owner, group, *mode)?;
             Ok(true)
         }
@@ -172,24 +172,28 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
             }
             Ok(true)
         }
-        ("mountPoint", before) => Ok(host_storage::mount_point::revert(Path::new(name), *before == Before::Nothing)),
+        ("mountPoint", before) => {
+            Ok(host_storage::mount_point::revert(Path::new(name), *before == OriginalState::Nothing))
+        }
         (wire::upstream::KIND, _) => host_kubernetes::upstream::remove(name),
         ("openings", _) => host_system::firewall::revert(store),
         // Without the agent, the client port would stay closed.
-        ("gate", Before::Nothing) => {
-            Ok(command::run("nft", &["delete", "table", "inet", wire::database::replication::GATE], command::SHORT)?
-                .success)
-        }
-        ("address", Before::Nothing) => {
+        ("gate", OriginalState::Nothing) => Ok(command::run(
+            "nft",
+            &["delete", "table", "inet", wire::database::replication::GATE],
+            command::DEFAULT_TIMEOUT,
+        )?
+        .success),
+        ("address", OriginalState::Nothing) => {
             let Ok(vip) = name.parse::<ipnet::IpNet>() else { return Ok(false) };
             let Some(interface) = host_system::addresses::interface_of(vip.addr()) else { return Ok(false) };
-            host_system::vip::Vip { address: vip.addr(), prefix: vip.prefix_len(), interface }.leave().map(|()| true)
+            host_system::vip::Vip { address: vip.addr(), prefix: vip.prefix_len(), interface }.release().map(|()| true)
         }
-        ("command", Before::Unset { run }) => host_system::resources::command::revert(run),
-        ("sysctl", Before::Value { text }) => host_system::resources::set_kernel(name, text).map(|()| true),
-        ("user", Before::Nothing) => {
+        ("command", OriginalState::Unset { run }) => host_system::resources::command::revert(run),
+        ("sysctl", OriginalState::Value { text }) => host_system::resources::set_kernel(name, text).map(|()| true),
+        ("user", OriginalState::Nothing) => {
             // A user that still has processes is kept; all of Quorate's have been stopped by now.
-            Ok(command::run("userdel", &[name], command::SHORT)?.success)
+            Ok(command::run("userdel", &[name], command::DEFAULT_TIMEOUT)?.success)
         }
         // Binaries from the engine image are removed with the image.
         ("package", _) => host_system::image::provides(store, name),

@@ -6,7 +6,7 @@ pub mod lexer;
 mod plan;
 
 pub use check::{
-    NAMED_TIME_ZONES, TargetFacts, UTC_OFFSETS, connected, downtime_seconds, is_application_schema, is_supported,
-    login_warnings, missing_privileges, plan, restore_literals, variable_names, without_credentials,
+    NAMED_TIME_ZONES, TargetFacts, UTC_OFFSETS, connected_tables, downtime_seconds, is_application_schema,
+    is_supported, login_warnings, missing_privileges, plan, restore_literals, variable_names, without_credentials,
 };
 pub use plan::{Plan, PlannedAccount, PlannedSchema, PlannedTable};

@@ -313,7 +313,7 @@ impl Texts {
     }
 
     /// The first clause of a note, without its consequence, remedy or parenthesized error.
-    pub fn briefly(&self, note: &Note) -> String {
+    pub fn first_clause(&self, note: &Note) -> String {
         let whole = self.note(note);
         let end = [" (", "（", ": ", "：", "; ", "；", ". ", "。"].iter().filter_map(|mark| whole.find(mark)).min();
         end.and_then(|end| whole.get(..end)).unwrap_or(&whole).to_owned()

@@ -8,7 +8,7 @@ use crate::types::{Cluster, HostName, SecretSource};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Backup {
-    pub to: BackupTo,
+    pub to: BackupDestination,
     pub schedule: Schedule,
     /// Number of days whose last backup is kept.
     pub daily: u32,
@@ -24,7 +24,7 @@ pub struct Backup {
 /// Snapshots of the Kubernetes etcd, in a cluster without database backups.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Snapshots {
-    pub to: BackupTo,
+    pub to: BackupDestination,
     pub daily: u32,
     pub weekly: u32,
 }
@@ -32,7 +32,7 @@ pub struct Snapshots {
 /// Backups of the shared files, in a cluster without database backups.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FilesBackup {
-    pub to: BackupTo,
+    pub to: BackupDestination,
     pub schedule: Schedule,
     pub daily: u32,
     pub weekly: u32,
@@ -42,7 +42,7 @@ pub struct FilesBackup {
 
 impl Cluster {
     /// The destination that all backups and snapshots share.
-    pub fn backup_destination(&self) -> Option<&BackupTo> {
+    pub fn backup_destination(&self) -> Option<&BackupDestination> {
         let of_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.to));
         let of_kubernetes = || Some(&self.kubernetes.as_ref()?.backup.as_ref()?.to);
         of_database.or_else(of_kubernetes).or(self.files_backup.as_ref().map(|files| &files.to))
@@ -66,7 +66,7 @@ impl Cluster {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum BackupTo {
+pub enum BackupDestination {
     /// A directory on the backup host.
     Directory { host: HostName, path: PathBuf },
     /// An S3-compatible bucket. Any `database` host, or otherwise any `control` host, can create the backups.

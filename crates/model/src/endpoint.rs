@@ -13,7 +13,7 @@ pub struct Endpoint {
     pub name: String,
     pub kind: EndpointKind,
     /// The balancer in front of the backends. `None` selects the default (HAProxy for the database).
-    pub through: Option<Through>,
+    pub through: Option<BalancerKind>,
     /// Ports that clients use; never empty.
     pub ports: Vec<u16>,
     /// Names that every host resolves to this endpoint.
@@ -96,7 +96,8 @@ pub enum EndpointKind {
 /// A balancer in front of an endpoint's servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub enum Through {
+#[schemars(rename = "Through")]
+pub enum BalancerKind {
     /// IPVS directors, which hold the virtual IP and spread connections over all gateways.
     Lvs,
     /// MaxScale in front of Galera.
@@ -105,7 +106,7 @@ pub enum Through {
     Haproxy,
 }
 
-impl Through {
+impl BalancerKind {
     /// Every balancer that can be chosen.
     pub const ALL: [Self; 3] = [Self::Lvs, Self::Maxscale, Self::Haproxy];
 

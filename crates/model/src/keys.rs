@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::problem::Problem;
 use crate::schema::schema;
-use crate::types::Doubt;
+use crate::types::FileWarning;
 use crate::typos::source::Source;
 use crate::values;
 use crate::yaml::{self, At};
@@ -38,14 +38,15 @@ pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
 }
 
 /// Warnings for keys that are present but have no value.
-pub fn without_value(text: &str) -> Vec<Doubt> {
+pub fn without_value(text: &str) -> Vec<FileWarning> {
     let mut found = KeyFindings::default();
     // Without the schema, so that it also works for a recipe.
     let source = Source::new(text);
     let _ = yaml::read_with(&source.text, Keys { root: &Value::Null, here: None, found: &mut found });
     let doubt = |(parents, key): (Vec<String>, At<String>)| {
         let parents: Vec<&str> = parents.iter().map(String::as_str).collect();
-        let misread = |kind: &'static str| Doubt::Misread { kind, args: vec![("line", key.span.line.to_string())] };
+        let misread =
+            |kind: &'static str| FileWarning::Misread { kind, args: vec![("line", key.span.line.to_string())] };
         if values::INLINE.iter().any(|root| parents.starts_with(root)) {
             // Here a null removes a setting, which is intended if it is spelled out.
             let rest = source.text.get(key.span.offset + key.span.len..).unwrap_or_default();
@@ -56,7 +57,7 @@ pub fn without_value(text: &str) -> Vec<Doubt> {
             Some(misread("install-empty"))
         } else {
             // Validation reports an empty `tls` itself.
-            (key.value != "tls").then(|| Doubt::NoValue(key.value.clone(), key.span.line))
+            (key.value != "tls").then(|| FileWarning::NoValue(key.value.clone(), key.span.line))
         }
     };
     found.empty.into_iter().filter_map(doubt).collect()
@@ -202,15 +203,16 @@ impl<'de> Visitor<'de> for Keys<'_, '_> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{Doubt, Preset, parse, preset, without_value};
+    use crate::{FileWarning, Preset, parse, preset, without_value};
 
     #[test]
     fn keys_that_were_left_without_a_value_are_found() {
         let text = preset(Preset::ThreeNode);
         assert_eq!(without_value(text), []);
         let more = "  notify:\n  services:\n    - { name: a, role: control, run: { once: , command: [/a], files: { a: \"b:\\n\" } } }\n";
-        let empty =
-            |key: &str, line: usize| Doubt::NoValue(key.to_owned(), crate::yaml::number(text.lines().count() + line));
+        let empty = |key: &str, line: usize| {
+            FileWarning::NoValue(key.to_owned(), crate::yaml::number(text.lines().count() + line))
+        };
         assert_eq!(without_value(&format!("{text}{more}")), [empty("notify", 1), empty("once", 3)]);
     }
 

@@ -141,14 +141,14 @@ impl Cluster {
     }
 
     /// The control plane nodes; empty if Quorate does not deploy Kubernetes.
-    pub fn masters(&self) -> Vec<&Host> {
+    pub fn control_plane_nodes(&self) -> Vec<&Host> {
         if self.kubernetes.is_some() { self.with_role(Role::Control) } else { vec![] }
     }
 
     /// The nodes that run user pods. If no host has a worker role, these are the control plane nodes.
     pub fn workers(&self) -> Vec<&Host> {
         let workers: Vec<_> = self.nodes().into_iter().filter(|host| self.runs_pods(host)).collect();
-        if workers.is_empty() { self.masters() } else { workers }
+        if workers.is_empty() { self.control_plane_nodes() } else { workers }
     }
 
     /// Control plane nodes and workers.

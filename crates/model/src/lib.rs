@@ -47,7 +47,7 @@ mod values;
 mod yaml;
 
 pub use availability::{Availabilities, Availability};
-pub use backup::{Backup, BackupTo, FilesBackup, Schedule, Snapshots};
+pub use backup::{Backup, BackupDestination, FilesBackup, Schedule, Snapshots};
 pub use capability::Capability;
 pub use charset::Charset;
 pub use check::is_database_name;

@@ -45,7 +45,7 @@ pub(crate) use service::{BackendTls, FileSource, Health, Port, Route, Run, Servi
 pub(crate) use storage::{ExternalStorage, Glusterfs, Mount, OwnExport, Storage};
 pub(crate) use time::Time;
 
-use crate::types::{Firewall, Owner, Role, Through};
+use crate::types::{BalancerKind, Firewall, Owner, Role};
 use crate::yaml::{At, Written};
 
 /// A Quorate cluster file.
@@ -366,7 +366,7 @@ pub(crate) struct Endpoint {
     /// Default: HAProxy; none for `database` with `replication`
     /// Example: `haproxy`
     /// See: docs/database.md#use-maxscale-instead-of-haproxy docs/services.md#scale-out-the-gateways-with-lvs
-    #[schemars(with = "Option<Through>")]
+    #[schemars(with = "Option<BalancerKind>")]
     pub through: Option<At<String>>,
     /// VRRP's virtual router ID, 1 to 255, unique on the segment.
     ///

@@ -60,7 +60,7 @@ impl Bootstrap {
 
 impl Cluster {
     /// The hosts of the pair, the primary first; empty if Quorate runs no pair.
-    pub fn pair(&self) -> Vec<&Host> {
+    pub fn bootstrap_hosts(&self) -> Vec<&Host> {
         if self.bootstrap.is_some() { self.with_role(Role::Bootstrap) } else { vec![] }
     }
 

@@ -1,8 +1,8 @@
 //! The example files: they parse, and mean what their comments say.
 
 use model::{
-    Availability, Capability, DatabaseMode, EndpointKind, PlatformKind, Preset, SecretSource, ServicePlace, SshAuth,
-    Storage, Through, mask_secrets, parse, preset, preset_in_chinese,
+    Availability, BalancerKind, Capability, DatabaseMode, EndpointKind, PlatformKind, Preset, SecretSource,
+    ServicePlace, SshAuth, Storage, mask_secrets, parse, preset, preset_in_chinese,
 };
 
 fn cluster(text: &str) -> model::Cluster {
@@ -135,7 +135,7 @@ spec:
     assert!(matches!(&c.endpoints[5].kind, EndpointKind::Host { host } if host.as_str() == "b"));
     let five = &c.endpoints[6];
     assert!(matches!(&five.kind, EndpointKind::Vip(v) if v.candidates == ["b".into()]), "the balancers direct");
-    assert_eq!(five.through, Some(Through::Lvs));
+    assert_eq!(five.through, Some(BalancerKind::Lvs));
     assert!(matches!(&c.storage, Some(Storage::Nfs(server)) if server.host.as_str() == "c"));
     assert_eq!(c.platform.map(|p| p.kind), Some(PlatformKind::Rancher));
     let place = ServicePlace::Hosts { hosts: vec!["a".into(), "c".into()], needs: 2 };

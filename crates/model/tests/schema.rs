@@ -46,5 +46,5 @@ fn alternatives_and_roles_are_spelt_out() {
     all(&model::PlatformKind::ALL.map(model::PlatformKind::word), "PlatformKind");
     all(&model::Capability::OF_SERVICES.map(model::Capability::id), "Capability");
     all(&model::Charset::ALL.map(model::Charset::word), "Charset");
-    all(&model::Through::ALL.map(model::Through::word), "Through");
+    all(&model::BalancerKind::ALL.map(model::BalancerKind::word), "Through");
 }

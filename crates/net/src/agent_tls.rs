@@ -27,7 +27,7 @@ pub const CONSOLE_PROTOCOL: &[u8] = b"quorate-console";
 pub struct PlausibleTime(RangeInclusive<u64>);
 
 impl PlausibleTime {
-    pub fn of(chain: &[CertificateDer<'_>]) -> Result<Arc<Self>, Error> {
+    pub fn for_chain(chain: &[CertificateDer<'_>]) -> Result<Arc<Self>, Error> {
         let leaf = chain.first().ok_or_else(|| Error::General("the certificate file is empty".to_owned()))?;
         let (_, fields) = x509_parser::parse_x509_certificate(leaf).map_err(|_| CertificateError::BadEncoding)?;
         let [from, until] = [fields.validity().not_before, fields.validity().not_after];
@@ -48,7 +48,7 @@ pub fn console_client(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 ) -> Result<ClientConfig, Error> {
-    let builder = ClientConfig::builder_with_details(crate::crypto::provider(), PlausibleTime::of(&chain)?);
+    let builder = ClientConfig::builder_with_details(crate::crypto::provider(), PlausibleTime::for_chain(&chain)?);
     let builder = builder.with_safe_default_protocol_versions()?.with_root_certificates(roots);
     let mut config = builder.with_client_auth_cert(chain, key)?;
     config.alpn_protocols = vec![CONSOLE_PROTOCOL.to_vec()];
@@ -64,7 +64,7 @@ pub fn server_for_consoles(
 ) -> Result<ServerConfig, Error> {
     let provider = crate::crypto::provider();
     let verifier = Arc::new(ConsoleVerifier { roots, prefix, algorithms: provider.signature_verification_algorithms });
-    let builder = ServerConfig::builder_with_details(provider, PlausibleTime::of(&chain)?);
+    let builder = ServerConfig::builder_with_details(provider, PlausibleTime::for_chain(&chain)?);
     let builder = builder.with_safe_default_protocol_versions()?.with_client_cert_verifier(verifier);
     let mut config = builder.with_single_cert(chain, key)?;
     config.alpn_protocols = vec![CONSOLE_PROTOCOL.to_vec()];

@@ -17,7 +17,7 @@ type Exchange = fn(SocketAddr, &[u8], Duration) -> io::Result<Vec<u8>>;
 
 /// Resolves a name to an address of the servers' family, with its TTL. Uses TCP, because a managed firewall allows UDP
 /// only from the cluster's hosts.
-pub fn address(servers: &[SocketAddr], name: &str, limit: Duration) -> Option<(IpAddr, Duration)> {
+pub fn resolve_address(servers: &[SocketAddr], name: &str, limit: Duration) -> Option<(IpAddr, Duration)> {
     let kind = if servers.first()?.is_ipv4() { TYPE::A } else { TYPE::AAAA };
     query_all(servers, (name, kind), tcp, limit, |data| match data {
         RData::A(a) => Some(Ipv4Addr::from(a.address).into()),
@@ -32,7 +32,7 @@ pub fn resolves(servers: &[SocketAddr], name: &str, limit: Duration) -> bool {
 }
 
 /// Reverse lookup. Uses UDP, like the C library.
-pub fn name(servers: &[SocketAddr], address: IpAddr, limit: Duration) -> Option<String> {
+pub fn reverse_lookup(servers: &[SocketAddr], address: IpAddr, limit: Duration) -> Option<String> {
     let pointer = |data: &RData<'_>| if let RData::PTR(name) = data { Some(name.0.to_string()) } else { None };
     query_all(servers, (&wire::registry::reverse(address), TYPE::PTR), udp, limit, pointer).map(|(name, _)| name)
 }
@@ -114,7 +114,7 @@ mod tests {
 
     #[test]
     fn the_first_matching_record_is_used() {
-        let lookup = |servers: &[SocketAddr]| name(servers, [10, 88, 0, 11].into(), TIMEOUT);
+        let lookup = |servers: &[SocketAddr]| reverse_lookup(servers, [10, 88, 0, 11].into(), TIMEOUT);
         let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
         let servers = [silent.local_addr().unwrap(), server(None, |id| id), server(Some("pair.example"), |id| id)];
         assert_eq!(lookup(&servers).as_deref(), Some("pair.example"));

@@ -8,7 +8,7 @@ use wire::registry::Digest;
 /// The read size. A chunk stays in the CPU cache until it is passed on.
 const CHUNK_SIZE: usize = 256 << 10;
 
-pub fn of(bytes: &[u8]) -> Digest {
+pub fn digest_bytes(bytes: &[u8]) -> Digest {
     let mut hash = Context::new(&SHA256);
     hash.update(bytes);
     finish(hash)

@@ -12,7 +12,7 @@ use crate::{http, mtls, sanitize_line, web};
 const PAGE_ITEMS: usize = 500;
 /// The maximum response size. It must fit a page of nodes, including their image lists.
 const MAX_BODY: u64 = 64 << 20;
-pub const MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";
+pub const SYSTEM_CONFIG_MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";
 
 #[derive(Clone)]
 pub struct Api {
@@ -22,7 +22,7 @@ pub struct Api {
 }
 
 /// A response's status and body.
-pub type Answer = (u16, String);
+pub type RawResponse = (u16, String);
 
 fn mtls_config(authority: &[u8], identity: &[u8], limit: Duration) -> Result<ureq::config::Config, Note> {
     let read = || {
@@ -55,7 +55,7 @@ impl Api {
         Self { agent, address: address.to_string() }
     }
 
-    pub fn send(&self, method: &str, path: &str, body: Option<(&str, &Value)>) -> Result<Answer, ureq::Error> {
+    pub fn send(&self, method: &str, path: &str, body: Option<(&str, &Value)>) -> Result<RawResponse, ureq::Error> {
         let request = Request::builder().method(method).uri(format!("https://{}{path}", self.address));
         let mut answer = match body {
             Some((kind, value)) => {
@@ -66,11 +66,11 @@ impl Api {
         Ok((answer.status().as_u16(), answer.body_mut().with_config().limit(MAX_BODY).read_to_string()?))
     }
 
-    pub fn silent(&self, error: &ureq::Error) -> Note {
+    pub fn unreachable_error(&self, error: &ureq::Error) -> Note {
         Note::new("kubernetes-silent").with("address", &self.address).with("error", error)
     }
 
-    pub fn refused(&self, path: &str, (status, text): &Answer) -> Note {
+    pub fn status_error(&self, path: &str, (status, text): &RawResponse) -> Note {
         let value: Value = serde_json::from_str(text).unwrap_or_default();
         let failed: Vec<_> = text.lines().filter_map(|line| line.strip_prefix("[-]")?.split(' ').next()).collect();
         let message = value["message"]
@@ -83,22 +83,22 @@ impl Api {
     }
 
     /// Sends a request and parses the response. `None` if the status is one of the `expected` errors.
-    pub fn ask(
+    pub fn request(
         &self,
         method: &str,
         path: &str,
         body: Option<(&str, &Value)>,
         expected: &[u16],
     ) -> Result<Option<Value>, Note> {
-        match self.send(method, path, body).map_err(|error| self.silent(&error))? {
+        match self.send(method, path, body).map_err(|error| self.unreachable_error(&error))? {
             (200..300, text) => Ok(Some(serde_json::from_str(&text).unwrap_or_default())),
             (status, _) if expected.contains(&status) => Ok(None),
-            other => Err(self.refused(path, &other)),
+            other => Err(self.status_error(path, &other)),
         }
     }
 
     pub fn get(&self, path: &str) -> Result<Option<Value>, Note> {
-        self.ask("GET", path, None, &[404])
+        self.request("GET", path, None, &[404])
     }
 
     pub fn list(&self, path: &str) -> Result<Vec<Value>, Note> {
@@ -128,31 +128,33 @@ impl Api {
         }
     }
 
-    pub fn ready(&self) -> Result<(), Note> {
-        self.ask("GET", "/readyz", None, &[]).map(drop)
+    pub fn check_ready(&self) -> Result<(), Note> {
+        self.request("GET", "/readyz", None, &[]).map(drop)
     }
 
     pub fn merge(&self, path: &str, patch: &Value) -> Result<(), Note> {
-        self.ask("PATCH", path, Some(("merge-patch+json", patch)), &[]).map(drop)
+        self.request("PATCH", path, Some(("merge-patch+json", patch)), &[]).map(drop)
     }
 
     /// Creates or updates an object with server-side apply.
     pub fn apply(&self, path: &str, object: &Value) -> Result<(), Note> {
         let path = format!("{path}?fieldManager=quorate&force=true");
-        self.ask("PATCH", &path, Some(("apply-patch+yaml", object)), &[]).map(drop)
+        self.request("PATCH", &path, Some(("apply-patch+yaml", object)), &[]).map(drop)
     }
 
     /// Writes a text into a ConfigMap of Quorate's in `kube-system`.
     ///
     /// # Errors
     /// If the API server does not acknowledge the write.
-    pub fn write(&self, name: &str, text: &str) -> Result<(), Note> {
+    pub fn write_config_map(&self, name: &str, text: &str) -> Result<(), Note> {
         let map =
             json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": name }, "data": { "value": text } });
-        self.apply(&format!("{MAPS}/{name}"), &map)
+        self.apply(&format!("{SYSTEM_CONFIG_MAPS}/{name}"), &map)
     }
 
-    pub fn written(&self, name: &str) -> Result<Option<String>, Note> {
-        Ok(self.get(&format!("{MAPS}/{name}"))?.and_then(|map| Some(map["data"]["value"].as_str()?.to_owned())))
+    pub fn read_config_map(&self, name: &str) -> Result<Option<String>, Note> {
+        Ok(self
+            .get(&format!("{SYSTEM_CONFIG_MAPS}/{name}"))?
+            .and_then(|map| Some(map["data"]["value"].as_str()?.to_owned())))
     }
 }

@@ -18,4 +18,4 @@ mod text;
 pub mod web;
 
 pub use port_probe::{Handshake, handshakes, probe_ports};
-pub use text::{LONGEST_LINE, sanitize_line};
+pub use text::{MAX_LINE_CHARS, sanitize_line};

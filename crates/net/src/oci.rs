@@ -17,8 +17,8 @@ pub const TITLE: &str = "org.opencontainers.image.title";
 pub const CREATED: &str = "dev.quorate.created";
 pub const PLATFORMS: &str = "dev.quorate.platforms";
 /// Size limits: for an image manifest, as in registries, and for an index or the manifest of all files.
-pub const LONGEST: u64 = 4 << 20;
-pub const LONGEST_LIST: u64 = 64 << 20;
+pub const MAX_MANIFEST_BYTES: u64 = 4 << 20;
+pub const MAX_INDEX_BYTES: u64 = 64 << 20;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -70,7 +70,7 @@ impl Descriptor {
         self
     }
 
-    pub fn says(&self, annotation: &str) -> Option<&str> {
+    pub fn annotation(&self, annotation: &str) -> Option<&str> {
         self.annotations.as_ref()?.get(annotation).map(String::as_str)
     }
 
@@ -105,7 +105,7 @@ pub fn missing_platform_error<'p>(wanted: &[String], has: impl Iterator<Item = &
 }
 
 impl Manifest {
-    pub fn of(config: Descriptor, layers: Vec<Descriptor>) -> Self {
+    pub fn for_image(config: Descriptor, layers: Vec<Descriptor>) -> Self {
         Self {
             schema_version: 2,
             media_type: MANIFEST.to_owned(),

@@ -10,12 +10,12 @@ use ureq::http::Response;
 use wire::registry::{ANONYMOUS, DaemonStatus, Digest, GENERATION, Generation, STATUS, Service, UPLOADS, Uploads};
 use wire::{Note, code};
 
-use super::oci::{LONGEST, LONGEST_LIST};
+use super::oci::{MAX_INDEX_BYTES, MAX_MANIFEST_BYTES};
 use crate::http::{client_at, direct_config};
 use crate::web;
 
 /// The note code for an unresponsive host.
-pub const SILENT: &str = "bootstrap-silent";
+pub const UNREACHABLE_CODE: &str = "bootstrap-silent";
 /// The endpoint at which a host offers its clients' uploads to its peer.
 pub const OFFER: &str = "/quorate/offer";
 const MANIFEST_MEDIA_TYPES: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
@@ -35,7 +35,7 @@ pub struct PeerFacts {
 }
 
 impl PeerFacts {
-    pub fn number(&self) -> u64 {
+    pub fn generation_number(&self) -> u64 {
         self.generation.as_ref().map_or(0, |generation| generation.number)
     }
 }
@@ -55,7 +55,7 @@ impl Client {
     }
 
     fn unreachable_error(&self, path: &str, error: impl ToString) -> Note {
-        self.with_location(Note::new(SILENT), path).with("error", error)
+        self.with_location(Note::new(UNREACHABLE_CODE), path).with("error", error)
     }
 
     fn status_error(&self, path: &str, answer: &Response<Body>) -> Note {
@@ -75,16 +75,16 @@ impl Client {
     fn request_error(&self, path: &str, error: ureq::Error) -> Note {
         match error {
             ureq::Error::Io(error) => self.unreachable_error(path, error),
-            other => self.unreachable_error(path, web::plain(other)),
+            other => self.unreachable_error(path, web::redact_error(other)),
         }
     }
 
     /// `None` for status 404.
     fn body(&self, path: &str, range: Option<(u64, u64)>) -> Result<Option<Vec<u8>>, Note> {
         let mut answer = self.get(path, range)?;
-        let body = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
+        let body = answer.body_mut().with_config().limit(MAX_MANIFEST_BYTES).read_to_vec();
         match answer.status().as_u16() {
-            200 | 206 => body.map(Some).map_err(|error| self.unreachable_error(path, web::plain(error))),
+            200 | 206 => body.map(Some).map_err(|error| self.unreachable_error(path, web::redact_error(error))),
             404 => Ok(None),
             _ => Err(self.status_error(path, &answer)),
         }
@@ -94,17 +94,17 @@ impl Client {
         Ok(self.body(&format!("quorate/{name}"), None)?.and_then(|bytes| serde_json::from_slice(&bytes).ok()))
     }
 
-    pub fn look(&self) -> Result<PeerFacts, Note> {
+    pub fn query_state(&self) -> Result<PeerFacts, Note> {
         // The status is read first, so that it is never newer than the active generation.
         let status = self.json(STATUS)?.ok_or_else(|| Note::new(code::BOOTSTRAP_NO_KEEPER))?;
         Ok(PeerFacts { status, generation: self.json(GENERATION)? })
     }
 
-    /// Checks that the host serves one sample of each kind of content. `seen` comes from [`Self::look`].
-    pub fn serves(&self, seen: &PeerFacts) -> Result<(), Note> {
+    /// Checks that the host serves one sample of each kind of content. `seen` comes from [`Self::query_state`].
+    pub fn check_serving(&self, seen: &PeerFacts) -> Result<(), Note> {
         if seen.status.behind {
             let note = Note::new(code::BOOTSTRAP_BEHIND).with("host", &seen.status.host);
-            return Err(note.with("has", seen.number()).with("newest", seen.status.newest));
+            return Err(note.with("has", seen.generation_number()).with("newest", seen.status.newest));
         }
         if let Some(why) = &seen.status.withheld {
             return Err(why.clone().with("host", &seen.status.host));
@@ -119,16 +119,16 @@ impl Client {
         Ok(())
     }
 
-    /// Runs [`Self::look`] and [`Self::serves`]. The result identifies the host and its generation.
+    /// Runs [`Self::query_state`] and [`Self::check_serving`]. The result identifies the host and its generation.
     ///
     /// # Errors
     /// If any request fails.
     pub fn fetch(&self) -> Result<PeerFacts, Note> {
-        let seen = self.look()?;
-        match self.serves(&seen) {
+        let seen = self.query_state()?;
+        match self.check_serving(&seen) {
             // Another generation may have been activated in between.
             Err(note) if note.code == code::BOOTSTRAP_STATUS => {
-                self.look().and_then(|seen| self.serves(&seen).map(|()| seen))
+                self.query_state().and_then(|seen| self.check_serving(&seen).map(|()| seen))
             }
             served => served.map(|()| seen),
         }
@@ -140,7 +140,7 @@ impl Client {
         let mut answer = self.get(&path, None)?;
         match answer.status().as_u16() {
             200 => {
-                let list = answer.body_mut().with_config().limit(LONGEST_LIST).read_to_vec();
+                let list = answer.body_mut().with_config().limit(MAX_INDEX_BYTES).read_to_vec();
                 list.map(Some).map_err(|error| self.request_error(&path, error))
             }
             404 => Ok(None),
@@ -158,7 +158,7 @@ impl Client {
 
     /// Reads an inclusive byte range of a blob.
     pub fn blob(&self, digest: &Digest, range: (u64, u64)) -> Result<impl Read + use<>, Note> {
-        let path = format!("quorate/blobs/{}", digest.place());
+        let path = format!("quorate/blobs/{}", digest.blob_path());
         let answer = self.get(&path, Some(range))?;
         if answer.status() != 206 {
             return Err(self.status_error(&path, &answer));

@@ -299,7 +299,8 @@ fn names_and_kubernetes_add_ons_raise_alerts() {
         ("kube-addons", "dns", "QuorateKubeAddonsDns"),
         ("kube-etcd-proxy", "reads", "QuorateKubeEtcdProxyDown:node1"),
     ] {
-        let watched = components::by_id(id).unwrap().monitoring().agent_probes(&cluster, cluster.masters()[0]);
+        let watched =
+            components::by_id(id).unwrap().monitoring().agent_probes(&cluster, cluster.control_plane_nodes()[0]);
         assert!(watched.iter().any(|(verdict, probe)| verdict.is_none() && probe.name == name), "{alert}");
         let failing = format!("quorate_probe_ok{{component=\"{id}\",name=\"{name}\"}} 0\n");
         let alarms = evaluate(&cluster, &[failing.as_str()]);

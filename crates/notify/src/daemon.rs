@@ -31,7 +31,7 @@ const DEPLOYING_S: u64 = 600;
 /// Seconds after which a changed secret is assumed to have reached every notifier.
 const SECRET_PROPAGATION_S: i64 = 10;
 /// An unfinished run that is older than this counts as abandoned.
-const MAX_RUN_AGE: Duration = Duration::from_secs(components::COPY_LIMIT);
+const MAX_RUN_AGE: Duration = Duration::from_secs(components::COPY_TIMEOUT_S);
 
 fn read(path: &Path) -> Result<String, Error> {
     fs::read_to_string(path).map_err(|source| Error::Read { path: path.to_owned(), source })

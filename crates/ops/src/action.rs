@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use model::Cluster;
 use runner::Fleet;
-use runner::connection::audit::{Audit, LIMIT};
+use runner::connection::audit::{Audit, RECORD_TIMEOUT};
 use runner::connection::call;
 use runner::connection::fleet::Connected;
 use ssh::{HostBinaries, OnUnknownKey, Target, Trust};
@@ -62,7 +62,7 @@ impl Action {
             if let Connected::Fleet(fleet) =
                 runner::connection::fleet::connect(target, Arc::clone(&trust), QUICK_LIMITS, &binaries).await
                 && let Some(link) = fleet.links.get(&host)
-                && link.call(call::history_append(event.clone()), LIMIT).await.is_ok()
+                && link.call(call::history_append(event.clone()), RECORD_TIMEOUT).await.is_ok()
             {
                 return;
             }

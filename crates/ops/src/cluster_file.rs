@@ -28,7 +28,7 @@ impl ClusterFile {
     pub fn load(path: &Path, settings: &Settings) -> Result<Self, Failure> {
         let text = files::cluster(path)?;
         let mut cluster = parse(path, &text, false)?;
-        cluster.doubts.extend(model::without_value(&text));
+        cluster.warnings.extend(model::without_value(&text));
         let directory = settings.state_directory.join(&cluster.name);
         Ok(Self { path: path.to_owned(), text, cluster, directory, targets: Arc::default() })
     }

@@ -19,7 +19,7 @@ use crate::session::Session;
 use crate::settings::UnknownHostKeys;
 
 /// For a host to return the cluster state.
-const STATE_LIMIT: Duration = Duration::from_secs(3);
+const STATE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Which hosts must accept the login and present their pinned key. An unreachable host is never an error here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,7 +56,7 @@ impl Session {
         Ok(fleet)
     }
 
-    fn tracked(&self, fleet: Fleet) -> Fleet {
+    fn track_changes(&self, fleet: Fleet) -> Fleet {
         fleet.links.values().for_each(|link| link.track(&self.changes));
         fleet
     }
@@ -89,13 +89,13 @@ impl Session {
         let mut questions = if unknown == UnknownHostKeys::Ask { ssh::config::MAX_JUMPS + 2 } else { 0 };
         loop {
             let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy)?);
-            trust.remarks().iter().for_each(|note| self.warn_once(note.clone()));
+            trust.warnings().iter().for_each(|note| self.warn_once(note.clone()));
             match runner::connection::fleet::connect(targets.to_vec(), Arc::clone(&trust), limits, &binaries).await {
-                Connected::Fleet(fleet) => return Ok(self.tracked(fleet)),
+                Connected::Fleet(fleet) => return Ok(self.track_changes(fleet)),
                 Connected::Refused(fleet, _)
                     if required == Required::AnyHost && !fleet.links.is_empty() && !fleet.lacks_host_binary() =>
                 {
-                    return Ok(self.tracked(fleet));
+                    return Ok(self.track_changes(fleet));
                 }
                 Connected::Refused(_, error) => return Err(error.into()),
                 Connected::UnknownKeys(keys) if questions > 0 => {
@@ -211,8 +211,8 @@ fn not_applied(state: &ClusterState) -> Failure {
 
 /// The cluster as it was applied last, if the file describes another one.
 async fn differing_version(file: &ClusterFile, fleet: &mut Fleet) -> Option<(Cluster, ClusterState)> {
-    let state = runner::observe::health::kept(fleet, STATE_LIMIT).await.0;
-    runner::remember_if_current(&file.directory, &file.text, state.as_ref());
+    let state = runner::observe::health::stored_state_and_progress(fleet, STATE_TIMEOUT).await.0;
+    runner::save_base_if_current(&file.directory, &file.text, state.as_ref());
     let state = state.filter(|state| state.file != file.text)?;
     let applied = model::parse(&state.file).ok()?;
     (applied != file.cluster).then_some((applied, state))

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use runner::Fleet;
-use runner::actions::database::{order, statuses};
+use runner::actions::database::{send_command, statuses};
 use runner::observe::transfers::{self, Reporter};
 use serde::Serialize;
 use ssh::Limits;
@@ -29,12 +29,12 @@ use crate::session::Session;
 /// A dead host must not keep the others waiting.
 const LIMITS: Limits = Limits { connect: Duration::from_millis(1500), ..crate::settings::QUICK_LIMITS };
 /// The new primary may first have to catch up and become synchronous.
-pub(crate) const SWITCHOVER_LIMIT: Duration = Duration::from_secs(70);
-const FAILOVER_LIMIT: Duration = Duration::from_secs(60);
+pub(crate) const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(70);
+const FAILOVER_TIMEOUT: Duration = Duration::from_secs(60);
 /// For the lease and the connections of a primary that has just failed to end.
-const DETECTION_LIMIT: Duration = Duration::from_secs(15);
+const DETECTION_TIMEOUT: Duration = Duration::from_secs(15);
 /// For a copy of all data.
-const REINIT_LIMIT: Duration = Duration::from_secs(24 * 3600);
+const REINIT_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 /// An agent starts no attempt after its order has expired, which takes a minute.
 const CLONE_RETRIES: Duration = Duration::from_secs(65);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
@@ -85,11 +85,11 @@ async fn switch_primary(
 ) -> Result<RoleChange, Failure> {
     session.checkpoint()?;
     let (from, to) = session.cancellable(runner::actions::database::successor(cluster, fleet, to)).await??;
-    order(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
+    send_command(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
     let note = Note::new("db-switching").with("host", &to).with("primary", from);
-    session.report(Level::Progress, note.with("seconds", SWITCHOVER_LIMIT.as_secs()));
+    session.report(Level::Progress, note.with("seconds", SWITCHOVER_TIMEOUT.as_secs()));
     let change =
-        await_primary(cluster, fleet, &to, SWITCHOVER_LIMIT).await?.reported(session, Note::new("db-switched"));
+        await_primary(cluster, fleet, &to, SWITCHOVER_TIMEOUT).await?.reported(session, Note::new("db-switched"));
     warn_unless_synchronous(session, cluster, fleet, &to).await;
     Ok(change)
 }
@@ -113,8 +113,9 @@ pub async fn force_failover(session: &Session, file: &ClusterFile, to: Option<&s
     }
     confirm(session, warning).await?;
     require_lost_primary(&cluster, &fleet).await?;
-    order(&fleet, &to, AgentRequest::Force {}).await?;
-    let change = await_primary(&cluster, &fleet, &to, FAILOVER_LIMIT).await?.reported(session, Note::new("db-forced"));
+    send_command(&fleet, &to, AgentRequest::Force {}).await?;
+    let change =
+        await_primary(&cluster, &fleet, &to, FAILOVER_TIMEOUT).await?.reported(session, Note::new("db-forced"));
     if record.is_some_and(|record| record.paused) {
         pause::finish_resume(session, &cluster, &fleet).await;
     }
@@ -133,7 +134,9 @@ async fn require_lost_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), No
             record.paused && members.iter().any(|(host, it)| replicas.follows(host) && it.server.lag_ms.is_some());
         (has_lease || is_followed).then(|| Note::new("db-force-primary-alive").with("host", &record.primary))
     };
-    match runner::actions::database::until(cluster, fleet, DETECTION_LIMIT, |members| alive(members).is_none()).await {
+    match runner::actions::database::poll_until(cluster, fleet, DETECTION_TIMEOUT, |members| alive(members).is_none())
+        .await
+    {
         Some(_) => Ok(()),
         None => alive(&statuses(cluster, fleet).await.0).map_or(Ok(()), Err),
     }
@@ -147,7 +150,7 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     confirm(session, Note::new("db-reinit-warning").with("host", &host)).await?;
     // Writes would wait for a synchronous replica while it restarts. The clone is safe even if the role cannot move.
     let _ = session.cancellable(runner::actions::database::move_sync_replica(&cluster, &fleet, &host)).await?;
-    order(&fleet, &host, AgentRequest::Rebuild {}).await?;
+    send_command(&fleet, &host, AgentRequest::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
     let copied = |now: &Statuses| Replicas::new(&cluster, now).receives(&host) && instance(now) != instance(&before);
     let (ordered, is_abandoned) = (Instant::now(), AtomicBool::new(false));
@@ -158,7 +161,7 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
         has_given_up || copied(now)
     };
     let change = tokio::select! {
-        change = await_role(&cluster, &fleet, &host, REINIT_LIMIT, has_ended) => change?,
+        change = await_role(&cluster, &fleet, &host, REINIT_TIMEOUT, has_ended) => change?,
         never = report_transfers(session, &cluster, &fleet, &host) => match never {},
     };
     if is_abandoned.into_inner() {
@@ -195,7 +198,7 @@ pub(crate) async fn order_switchover(
     to: Option<&str>,
 ) -> Result<(HostName, HostName), Note> {
     let (from, to) = runner::actions::database::successor(cluster, fleet, to).await?;
-    order(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
+    send_command(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
     Ok((from, to))
 }
 
@@ -216,7 +219,7 @@ async fn await_role(
     limit: Duration,
     reached: impl Fn(&Statuses) -> bool + Send + Sync,
 ) -> Result<RoleChange, Note> {
-    if let Some(took) = runner::actions::database::until(cluster, fleet, limit, reached).await {
+    if let Some(took) = runner::actions::database::poll_until(cluster, fleet, limit, reached).await {
         return Ok(RoleChange { host: host.clone(), took });
     }
     let (members, _) = statuses(cluster, fleet).await;
@@ -224,7 +227,7 @@ async fn await_role(
 }
 
 pub(crate) async fn warn_unless_synchronous(session: &Session, cluster: &Cluster, fleet: &Fleet, primary: &HostName) {
-    if !runner::actions::database::until_synchronous(cluster, fleet).await {
+    if !runner::actions::database::wait_for_sync_replica(cluster, fleet).await {
         session.report(Level::Progress, Note::new("db-switched-alone").with("host", primary));
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, Host, HostName};
 use runner::Fleet;
-pub use runner::actions::destroy::Withdrawn;
+pub use runner::actions::destroy::UninstallResults;
 use serde::Serialize;
 use ssh::Limits;
 use wire::Note;
@@ -18,7 +18,7 @@ use crate::session::Session;
 
 #[derive(Debug, Serialize)]
 pub struct Destroyed {
-    pub hosts: Withdrawn,
+    pub hosts: UninstallResults,
     pub unreachable: BTreeMap<HostName, Note>,
 }
 
@@ -57,14 +57,14 @@ pub async fn clean(
     file: &ClusterFile,
     host: &NewHost,
     delete_data: bool,
-) -> Result<Withdrawn, Failure> {
+) -> Result<UninstallResults, Failure> {
     let NewHost { name, address, .. } = host;
     refuse_member(&file.cluster, host)?;
     // The file may lack a host that the cluster still counts on.
     let (applied, fleet) = session.connect_applied(file, Required::AnyHost, Limits::default()).await?;
     refuse_member(&applied.cluster, host)?;
     // A single control host may have missed that the host was added.
-    let control = runner::state::revision::keepers(&applied.cluster);
+    let control = runner::state::revision::state_hosts(&applied.cluster);
     if control.iter().filter(|host| fleet.links.contains_key(host)).count() * 2 <= control.len() {
         return Err(Failure::failed(fleet.explain(Note::new("clean-nobody-tells").with("host", name))));
     }
@@ -96,7 +96,7 @@ async fn uninstall(
     fleet: &mut Fleet,
     verb: &str,
     delete_data: bool,
-) -> Result<Withdrawn, Failure> {
+) -> Result<UninstallResults, Failure> {
     let (holder, run) = (session.settings.lock_holder(), runner::unique::name(verb));
     Ok(runner::actions::destroy::destroy(cluster, fleet, &holder, &run, delete_data).await?)
 }

@@ -21,7 +21,7 @@ use crate::preview::{Preview, Question, Section};
 use crate::session::Session;
 
 /// The final period of a fault, in which a capability's availability is judged.
-const JUDGED_MS: u64 = 5000;
+const EVALUATION_WINDOW_MS: u64 = 5000;
 /// The default duration of a partial fault, which is detected only after it has recurred.
 const PARTIAL_HOLD_S: u64 = 30;
 /// The time for the cluster to recover, which may include a state transfer of the database.
@@ -68,13 +68,13 @@ impl DrillOptions {
 }
 
 #[derive(Debug, Serialize)]
-pub struct Drilled {
+pub struct DrillOutcome {
     pub report: Report,
     /// Contains the predictions, the clients' histories and `report.json`.
     pub directory: PathBuf,
 }
 
-pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions) -> Result<Drilled, Failure> {
+pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions) -> Result<DrillOutcome, Failure> {
     // Failovers must be over before the time that is judged.
     let slow = file.cluster.glusterfs().is_some()
         || file.cluster.nfs_server().is_some()
@@ -102,7 +102,7 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
     let (hold_ms, kept_in) = (hold_s * 1000, directory.clone());
     // The conductor times faults against client threads, and blocks meanwhile.
     let conduct = move || {
-        let (judged_ms, undo_after_ms) = (JUDGED_MS.min(hold_ms / 2), hold_ms + SLACK_MS);
+        let (judged_ms, undo_after_ms) = (EVALUATION_WINDOW_MS.min(hold_ms / 2), hold_ms + SLACK_MS);
         let conductor = Conductor {
             cluster: &hosts.file.cluster,
             hosts: &hosts,
@@ -111,8 +111,8 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
             settings: Settings {
                 rounds: options.rounds,
                 hold_ms,
-                judged_ms,
-                patience_ms: RECOVERY_LIMIT_MS,
+                window_ms: judged_ms,
+                recovery_timeout_ms: RECOVERY_LIMIT_MS,
                 undo_after_ms,
             },
             pace: Pace::at_most_every(options.interval),
@@ -123,14 +123,14 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
                 _ => None,
             },
             stop: hosts.session.cancellation.clone(),
-            tell: Box::new(|moment| hosts.session.emit(Event::Drill(&moment))),
+            on_progress: Box::new(|moment| hosts.session.emit(Event::Drill(&moment))),
         };
         conductor.drill(predictions, not_tested)
     };
     let report = session.phase(Phase::Drill, async { tokio::task::spawn_blocking(conduct).await }).await;
     let report = report.map_err(|error| Failure::failed(error.to_string()))?;
     write_private(&directory.join("report.json"), &serde_json::to_vec_pretty(&report).unwrap_or_default())?;
-    Ok(Drilled { report, directory })
+    Ok(DrillOutcome { report, directory })
 }
 
 /// The trials to run, and those that are omitted because they are predicted to cause an outage.

@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use engine_image::ImageFile;
 use model::{Cluster, Engines};
-use planner::preflight::{distrusted, incompatible_images};
-use runner::connection::targets::expand;
+use planner::preflight::{incompatible_images, signer_refusal};
+use runner::connection::targets::expand_home;
 use runner::images::engines::Source;
 pub use runner::images::engines::{files, missing};
 use wire::Note;
@@ -23,7 +23,8 @@ pub fn source(
     cluster: &mut Cluster,
 ) -> Result<Option<Source>, Failure> {
     // Relative to the cluster file, because both may be on a removable disk whose mount point varies.
-    let locate = |path: &PathBuf| file.parent().unwrap_or(Path::new("")).join(expand(path, &session.settings.home));
+    let locate =
+        |path: &PathBuf| file.parent().unwrap_or(Path::new("")).join(expand_home(path, &session.settings.home));
     let named: Vec<_> = match &cluster.engines {
         Some(Engines::Image { paths, .. }) => paths.iter().map(locate).collect(),
         _ => vec![],
@@ -61,7 +62,7 @@ fn is_overridden(given: &ImageFile, named: &[PathBuf]) -> bool {
 /// Opens the images, and checks them against each other and against the cluster file's signer.
 fn trusted(paths: &[PathBuf], cluster: &Cluster) -> Result<Vec<ImageFile>, Failure> {
     let files = engine_image::open_all(paths).map_err(|e| Failure::input(e.note()))?;
-    let untrusted = files.iter().find_map(|file| distrusted(None, cluster.signer(), &file.image));
+    let untrusted = files.iter().find_map(|file| signer_refusal(None, cluster.signer(), &file.image));
     let conflict = || incompatible_images(cluster, &ImageSet::new(files.iter().map(|file| &file.image))?);
     match untrusted.or_else(conflict) {
         Some(note) => Err(Failure::input(note)),

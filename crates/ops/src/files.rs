@@ -7,7 +7,7 @@ use std::os::unix::fs::{MetadataExt, fchown};
 use std::path::Path;
 
 use atomic_file::Replacement;
-pub use runner::connection::targets::expand as expand_home;
+pub use runner::connection::targets::expand_home;
 pub use runner::state::journal::write_private;
 use textfile::NotText;
 use wire::Note;

@@ -14,14 +14,14 @@ use wire::Note;
 use crate::cluster_file::ClusterFile;
 use crate::failure::{Failure, Kind};
 use crate::frontend::Event;
-use crate::preflight::ask_hosts;
+use crate::preflight::query_hosts;
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 use crate::{secrets, status};
 
 /// For a probe that has timed out to pass.
 const SLOW_PROBE_GRACE: Duration = Duration::from_secs(5);
-const PAUSE: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Not serializable, because the files contain passwords.
 #[derive(Debug)]
@@ -46,7 +46,7 @@ pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<Prepared, 
         return Err(Failure::failed(Note::new("handover-password-changed").with("names", changed.join(", "))));
     }
     let additional = |host: &_| components::handover_queries(cluster, host);
-    let (facts, clocks) = ask_hosts(cluster, &mut fleet, &passwords, additional).await;
+    let (facts, clocks) = query_hosts(cluster, &mut fleet, &passwords, additional).await;
     let site = Site { cluster, passwords: &passwords, facts: &facts };
     let handover = components::handover(site, &file.path.to_string_lossy()).map_err(|notes| {
         runner::Error::NotReady(
@@ -64,7 +64,7 @@ pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<Prepared, 
 /// Changes the platform's region records that point to a single host to the endpoints. Returns their number.
 pub async fn update_regions(session: &Session, file: &ClusterFile) -> Result<usize, Failure> {
     let mut fleet = connect_healthy(session, file).await?;
-    let (regions, tied) = Regions::tied(&file.cluster, &mut fleet).await?;
+    let (regions, tied) = Regions::host_bound_addresses(&file.cluster, &mut fleet).await?;
     if tied.is_empty() {
         return Ok(0);
     }
@@ -104,6 +104,6 @@ async fn steady_health(cluster: &Cluster, fleet: &mut Fleet) -> Health {
         if health.state == State::Healthy || !is_slow {
             return health;
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

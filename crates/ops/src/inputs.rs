@@ -78,7 +78,7 @@ fn validate(session: &Session, file: &ClusterFile, options: &RunOptions, mode: &
         recover_with: options.recover_with.clone(),
         engines,
         upgrade: mode.upgrade,
-        renew: mode.renew.clone(),
+        rotation: mode.rotation.clone(),
         passwords: mode.authorities.iter().flat_map(Authorities::given).chain(keys).collect(),
         holder: session.settings.lock_holder(),
         changes: session.changes.clone(),

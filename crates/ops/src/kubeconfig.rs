@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use components::kubernetes::{authorities, endpoint, kubeconfig};
 use model::{Cluster, HostName};
-use pki::kubernetes::Holder;
+use pki::kubernetes::Subject;
 use runner::Fleet;
 use runner::connection::call;
 use secret::Secret;
@@ -18,7 +18,7 @@ use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::session::Session;
 
-const LIMIT: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The permissions of a user kubeconfig.
 #[derive(Clone, Debug)]
@@ -63,7 +63,7 @@ async fn issue(
     days: i64,
 ) -> Result<(Secret, String), Failure> {
     let (secrets, user) = (runner::observe::health::stored_secrets(fleet).await?, format!("quorate:{user}"));
-    let holder = Holder { days, ..Holder::client(&user, Some(group)) };
+    let holder = Subject { days, ..Subject::client(&user, Some(group)) };
     let (issued, ca) = authorities::client(&secrets, holder, OffsetDateTime::now_utc()).map_err(Failure::failed)?;
     let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem| STANDARD.encode(pem));
     let text = kubeconfig(&cluster.name, &endpoint(cluster), &format!("{user}@{}", cluster.name), data);
@@ -71,10 +71,10 @@ async fn issue(
 }
 
 /// Tries the reachable control plane nodes in turn.
-async fn ask_any(cluster: &Cluster, fleet: &Fleet, request: AccessRequest) -> Result<Vec<AccessGrant>, Failure> {
+async fn call_any(cluster: &Cluster, fleet: &Fleet, request: AccessRequest) -> Result<Vec<AccessGrant>, Failure> {
     let mut error = None;
-    for link in cluster.masters().into_iter().filter_map(|host| fleet.links.get(&host.name)) {
-        match link.call(call::access(request.clone()), LIMIT).await {
+    for link in cluster.control_plane_nodes().into_iter().filter_map(|host| fleet.links.get(&host.name)) {
+        match link.call(call::access(request.clone()), REQUEST_TIMEOUT).await {
             Ok(grants) => return Ok(grants),
             Err(note) if note.code.starts_with("kubeconfig-") => return Err(Failure::input(note)),
             Err(note) => error = error.or(Some(note)),
@@ -102,27 +102,30 @@ pub async fn create(
         (format!("{:016x}", rand::random::<u64>()), runner::observe::facts::now_ms() + days * wire::history::DAY_MS);
     let grant = AccessGrant { id, user, role, namespace, expires_ms };
     let (text, certificate) = issue(&file.cluster, &mut fleet, &grant.user, &grant.group(), days).await?;
-    ask_any(&file.cluster, &fleet, AccessRequest::Grant { grant: grant.clone(), certificate }).await?;
+    call_any(&file.cluster, &fleet, AccessRequest::Grant { grant: grant.clone(), certificate }).await?;
     Ok((grant, text))
 }
 
 /// The user kubeconfigs that are valid now.
 pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<AccessGrant>, Failure> {
-    let mut grants = ask_any(&file.cluster, &connect(session, file).await?, AccessRequest::List).await?;
+    let mut grants = call_any(&file.cluster, &connect(session, file).await?, AccessRequest::List).await?;
     grants.sort_by(|a, b| (&a.user, a.expires_ms).cmp(&(&b.user, b.expires_ms)));
     Ok(grants)
 }
 
 pub async fn revoke(session: &Session, file: &ClusterFile, id: &str) -> Result<AccessGrant, Failure> {
     let fleet = connect(session, file).await?;
-    let grant = ask_any(&file.cluster, &fleet, AccessRequest::List).await?.into_iter().find(|grant| grant.id == id);
+    let grant = call_any(&file.cluster, &fleet, AccessRequest::List).await?.into_iter().find(|grant| grant.id == id);
     let grant = grant.ok_or_else(|| Failure::input(Note::new("kubeconfig-unknown").with("id", id)))?;
     // Every control plane node records it, and one is enough to enforce it.
     let request = |name: &HostName| {
-        let is_control_plane = file.cluster.masters().iter().any(|host| host.name == *name);
+        let is_control_plane = file.cluster.control_plane_nodes().iter().any(|host| host.name == *name);
         is_control_plane.then(|| call::access(AccessRequest::Revoke { id: id.to_owned() }))
     };
-    let answer = runner::connection::fleet::ask(&fleet.links, LIMIT, request).await.into_values().reduce(Result::or);
+    let answer = runner::connection::fleet::call_each(&fleet.links, REQUEST_TIMEOUT, request)
+        .await
+        .into_values()
+        .reduce(Result::or);
     answer.unwrap_or_else(|| Err(Note::new("kubeconfig-no-control-plane"))).map(|_| grant).map_err(Failure::failed)
 }
 

@@ -13,7 +13,7 @@ use crate::preview::Level;
 use crate::session::{IfLocked, Session, boxed};
 
 /// A host that hangs must not delay the operation that moves its roles away.
-const FACTS_LIMIT: Duration = Duration::from_secs(3);
+const FACTS_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl Session {
     /// Runs `work` while no other run can start. `name` identifies the run on the hosts.
@@ -45,15 +45,15 @@ impl Session {
         name: &'static str,
     ) -> Result<Option<RunLockGuard>, Failure> {
         let mut answering = fleet.clone();
-        let mut facts = runner::observe::facts::facts(cluster, &mut answering, FACTS_LIMIT, |_| vec![]).await.facts;
+        let mut facts = runner::observe::facts::collect(cluster, &mut answering, FACTS_TIMEOUT, |_| vec![]).await.facts;
         let needs_slow_hosts = require_reachable_majority(cluster, &answering).is_err()
             && require_reachable_majority(cluster, &fleet).is_ok();
         if needs_slow_hosts && self.if_locked != IfLocked::Proceed {
             self.checkpoint()?;
-            let limit = runner::observe::facts::FACTS_LIMIT;
+            let limit = runner::observe::facts::FACTS_TIMEOUT;
             self.report(Level::Progress, Note::new("lock-waiting").with("seconds", limit.as_secs()));
             answering = fleet;
-            facts = runner::observe::facts::facts(cluster, &mut answering, limit, |_| vec![]).await.facts;
+            facts = runner::observe::facts::collect(cluster, &mut answering, limit, |_| vec![]).await.facts;
         }
         self.checkpoint()?;
         match RunLockGuard::take(cluster, &answering, &facts, self.settings.lock_holder(), runner::unique::name(name))
@@ -75,8 +75,8 @@ fn bypass(
     refusal: Note,
     if_locked: IfLocked,
 ) -> Result<Note, Failure> {
-    let keepers = runner::state::revision::keepers(cluster);
-    let online = keepers.iter().filter(|host| absent.get(*host).is_none_or(is_slow)).count();
+    let state_hosts = runner::state::revision::state_hosts(cluster);
+    let online = state_hosts.iter().filter(|host| absent.get(*host).is_none_or(is_slow)).count();
     let is_held = refusal.code == code::LOCK_HELD;
     let argument = |name: &str| refusal.args.get(name).map_or("-", String::as_str);
     let (warning, hint) = if is_held {
@@ -85,7 +85,7 @@ fn bypass(
         (Note::new("lock-skipped").with("hosts", argument("missing")), Note::new("lock-override-slow"))
     };
     match if_locked {
-        _ if !is_held && 2 * online <= keepers.len() => Ok(warning),
+        _ if !is_held && 2 * online <= state_hosts.len() => Ok(warning),
         IfLocked::Proceed => Ok(warning),
         IfLocked::Refuse => Err(refusal.into()),
         IfLocked::SuggestOverride => Err(Failure::failed(hint).after(refusal.into())),

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use components::placement::Impact;
-use model::{BackupTo, Cluster, HostName, Service};
+use model::{BackupDestination, Cluster, HostName, Service};
 use planner::outage::{Cause, Outage, Refusal, describe};
 use runner::Fleet;
 use runner::actions::maintenance;
 use serde::Serialize;
 use ssh::Limits;
 use wire::Note;
-use wire::maintenance::Maintained;
+use wire::maintenance::MaintenanceEntry;
 
 use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::connect::Required;
@@ -20,9 +20,9 @@ use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
 /// For agents to yield their roles, and for others to take over.
-const HANDOVER_LIMIT: Duration = Duration::from_secs(30);
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(30);
 /// The name under which the run lock is held.
-const RUN: &str = "maintenance";
+const LOCK_RUN_NAME: &str = "maintenance";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
@@ -39,7 +39,12 @@ pub async fn enter(session: &Session, file: &ClusterFile, hosts: &[HostName], pu
     require_any_host(&fleet)?;
     let cluster = &applied.cluster;
     session
-        .exclusively(cluster, fleet.clone(), RUN, check_and_hand_over(session, cluster, &mut fleet, hosts, purpose))
+        .exclusively(
+            cluster,
+            fleet.clone(),
+            LOCK_RUN_NAME,
+            check_and_hand_over(session, cluster, &mut fleet, hosts, purpose),
+        )
         .await?;
     if purpose == Purpose::Stop {
         warn_of_backups(session, cluster, hosts);
@@ -60,7 +65,7 @@ async fn check_and_hand_over(
             warn_of_pods(session, cluster, hosts, fleet).await;
         }
         Purpose::Drain => {
-            runner::actions::removal::drainable(cluster, hosts, fleet).await?;
+            runner::actions::removal::require_drainable(cluster, hosts, fleet).await?;
             pod_network::warn(session, cluster, hosts, fleet).await;
         }
     }
@@ -80,7 +85,9 @@ pub async fn force_enter(session: &Session, file: &ClusterFile, hosts: &[HostNam
     applied.require_hosts(hosts)?;
     require_any_host(&fleet)?;
     let cluster = &applied.cluster;
-    session.exclusively(cluster, fleet.clone(), RUN, confirm_and_hand_over(session, cluster, &mut fleet, hosts)).await
+    session
+        .exclusively(cluster, fleet.clone(), LOCK_RUN_NAME, confirm_and_hand_over(session, cluster, &mut fleet, hosts))
+        .await
 }
 
 async fn confirm_and_hand_over(
@@ -150,7 +157,8 @@ fn preview(cluster: &Cluster, hosts: &[HostName], outage: &Outage) -> Preview {
         preview.add(Level::Caution, about(Note::new("maintenance-only-copy"), &only_copies));
     }
     // Its lease controller first gives the lease up, in case another host can take it.
-    let is_stranded = |s: &&Service| s.is_singleton() && outage.strands(cluster, &wire::singleton::lead(&s.name));
+    let is_stranded =
+        |s: &&Service| s.is_singleton() && outage.strands(cluster, &wire::singleton::leader_role(&s.name));
     let singletons = cluster.services.iter().filter(is_stranded);
     preview.add_cautions(singletons.map(|s| Note::new("maintenance-singleton-restarts").with("service", &s.name)));
     preview.add_cautions(backups_stop(cluster, hosts));
@@ -167,23 +175,23 @@ async fn hand_over(
     accepted: &Outage,
 ) -> Result<(), Failure> {
     let quiet = purpose == Purpose::Stop;
-    let former = maintenance::listed(fleet).await;
+    let former = maintenance::entries(fleet).await;
     let (mut list, since_ms) = (without(&former, hosts), runner::observe::facts::now_ms());
     let by = &session.settings.operator;
-    list.extend(hosts.iter().map(|host| Maintained { host: host.to_string(), since_ms, by: by.clone(), quiet }));
+    list.extend(hosts.iter().map(|host| MaintenanceEntry { host: host.to_string(), since_ms, by: by.clone(), quiet }));
     if !quiet && cluster.hosts.iter().all(|host| is_listed(&list, &host.name)) {
         return Err(Note::new("drain-nobody-left").into());
     }
-    let before = maintenance::led(cluster, fleet).await;
+    let before = maintenance::active_roles(cluster, fleet).await;
     session.checkpoint()?;
-    maintenance::note(fleet, &list).await?;
+    maintenance::store(fleet, &list).await?;
     if let Err(why) = maintenance::drain(cluster, hosts, fleet).await {
         // A host that still has its pods must not look as if it may be stopped.
-        maintenance::note(fleet, &former).await?;
+        maintenance::store(fleet, &former).await?;
         return Err(why.into());
     }
     if let Some((host, roles)) =
-        maintenance::wait_for_handover(cluster, fleet, hosts, &before, accepted, HANDOVER_LIMIT).await.pop_first()
+        maintenance::wait_for_handover(cluster, fleet, hosts, &before, accepted, HANDOVER_TIMEOUT).await.pop_first()
     {
         let note =
             Note::new("maintenance-still-leads").with("host", host).with("leads", Vec::from_iter(roles).join(", "));
@@ -195,11 +203,11 @@ async fn hand_over(
         return Err(Failure::new(Kind::Degraded, note));
     }
     if purpose == Purpose::Drain {
-        for note in maintenance::still_serving(cluster, hosts, fleet).await {
+        for note in maintenance::last_resort_notes(cluster, hosts, fleet).await {
             session.report(Level::Notice, note);
         }
     }
-    for vip in maintenance::of_platform(cluster) {
+    for vip in maintenance::platform_vips(cluster) {
         session.report(Level::Progress, Note::new("maintenance-platform").with("vip", vip));
     }
     Ok(())
@@ -208,7 +216,7 @@ async fn hand_over(
 #[derive(Debug, Serialize)]
 pub struct Exited {
     /// All hosts that were in maintenance or drained before.
-    pub previous: Vec<Maintained>,
+    pub previous: Vec<MaintenanceEntry>,
     /// Selected hosts that learn of the change when they are reachable again.
     pub unreachable: Vec<HostName>,
 }
@@ -233,12 +241,12 @@ impl Exited {
 /// Lets the hosts take active roles again. No role moves back because of that.
 pub async fn exit(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Exited, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
-    let previous = maintenance::listed(&mut fleet).await;
+    let previous = maintenance::entries(&mut fleet).await;
     // An earlier release left hosts in maintenance that it removed.
     applied.require_hosts(&hosts.iter().filter(|host| !is_listed(&previous, host)).cloned().collect::<Vec<_>>())?;
     require_any_host(&fleet)?;
     session.checkpoint()?;
-    maintenance::note(&mut fleet, &without(&previous, hosts)).await?;
+    maintenance::store(&mut fleet, &without(&previous, hosts)).await?;
     Ok(Exited { previous, unreachable: hosts.iter().filter(|host| fleet.absent.contains_key(host)).cloned().collect() })
 }
 
@@ -288,11 +296,11 @@ fn require_any_host(fleet: &Fleet) -> Result<(), Failure> {
     }
 }
 
-fn is_listed(list: &[Maintained], host: &HostName) -> bool {
+fn is_listed(list: &[MaintenanceEntry], host: &HostName) -> bool {
     list.iter().any(|entry| entry.host == host.0)
 }
 
-fn without(list: &[Maintained], hosts: &[HostName]) -> Vec<Maintained> {
+fn without(list: &[MaintenanceEntry], hosts: &[HostName]) -> Vec<MaintenanceEntry> {
     list.iter().filter(|entry| hosts.iter().all(|host| host.0 != entry.host)).cloned().collect()
 }
 
@@ -304,7 +312,7 @@ fn warn_of_backups(session: &Session, cluster: &Cluster, stopped: &[HostName]) {
 
 /// No capability needs the backups, so no refusal mentions them.
 fn backups_stop(cluster: &Cluster, stopped: &[HostName]) -> Option<Note> {
-    let Some(BackupTo::Directory { host, .. }) = cluster.backup_destination() else { return None };
+    let Some(BackupDestination::Directory { host, .. }) = cluster.backup_destination() else { return None };
     stopped.contains(host).then(|| Note::new("stop-has-backups").with("host", host))
 }
 

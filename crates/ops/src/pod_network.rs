@@ -17,8 +17,8 @@ use crate::failure::Failure;
 use crate::session::{Session, boxed};
 
 /// For the network plugin and DNS of a node that has just booted.
-const RECOVERY_LIMIT: Duration = Duration::from_secs(120);
-const PAUSE: Duration = Duration::from_secs(2);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The workers that pass and fail the check. `None` if stopping `hosts` moves no pods, or if no node could be checked.
 pub(crate) async fn check(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Option<Impairment> {
@@ -39,7 +39,7 @@ pub(crate) fn warning(network: &Impairment, hosts: &[HostName], cordoned: &[Host
 /// Warns if the pods of `hosts` may move to a worker that fails the check. Returns whether any worker fails it.
 pub(crate) async fn warn(session: &Session, cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> bool {
     let Some(network) = check(cluster, hosts, fleet).await.filter(|it| !it.failed.is_empty()) else { return false };
-    let listed = runner::actions::maintenance::listed(fleet).await;
+    let listed = runner::actions::maintenance::entries(fleet).await;
     let cordoned: Vec<_> = listed.into_iter().map(|entry| HostName(entry.host)).collect();
     if let Some(note) = warning(&network, hosts, &cordoned) {
         session.warn_once(note);
@@ -79,7 +79,7 @@ pub(crate) async fn await_recovery(session: &Session, file: &ClusterFile, next: 
         return Ok(());
     }
     let (applied, mut fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
-    let (hosts, retry) = (std::slice::from_ref(next), Retry::new(RECOVERY_LIMIT, PAUSE));
+    let (hosts, retry) = (std::slice::from_ref(next), Retry::new(RECOVERY_TIMEOUT, POLL_INTERVAL));
     while !session.is_cancelled()
         && boxed(|| runner::actions::platform::stop_refusal(&applied.cluster, hosts, &mut fleet)).await.is_some()
         && retry.pause_async().await

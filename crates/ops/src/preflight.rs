@@ -18,7 +18,7 @@ use crate::run::{Mode, RunOptions};
 use crate::session::Session;
 
 /// Queries that listen to the network take more than a second.
-pub const LIMIT: Duration = Duration::from_secs(20);
+pub const QUERY_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The findings of preflight, worst first. `images` is the same as [`RunOptions::engines`].
 pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBuf]) -> Result<Vec<Finding>, Failure> {
@@ -33,14 +33,17 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
     });
     let rooms: Vec<_> = rooms.collect();
     if source.is_none()
-        && runner::observe::health::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
+        && runner::observe::health::stored_state_and_progress(&mut fleet, QUERY_TIMEOUT)
+            .await
+            .0
+            .is_some_and(|state| state.engines.is_some())
     {
         // The cluster state records an image, so the hosts' packages are not checked.
         cluster.engines = Some(model::Engines::Image { paths: vec![], signer: None });
     }
     let cluster = &cluster;
     let besides = |_: &_| rooms.iter().copied().flat_map(ImageSpace::queries).collect();
-    let (facts, clocks) = ask_hosts(cluster, &mut fleet, &passwords, besides).await;
+    let (facts, clocks) = query_hosts(cluster, &mut fleet, &passwords, besides).await;
     let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
     for note in engines::missing(source.as_ref()) {
         let held = facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
@@ -49,7 +52,7 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
     }
     findings.extend(rooms.iter().flat_map(|room| room.findings(&facts)));
     let state = runner::state::revision::newest(&facts);
-    runner::remember_if_current(&file.directory, &file.text, state);
+    runner::save_base_if_current(&file.directory, &file.text, state);
     let remembered =
         state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
     let given: Vec<_> = files.iter().map(|it| &it.image).collect();
@@ -64,17 +67,17 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
 }
 
 /// Returns the facts for preflight and the queries in `besides`, and how many milliseconds each host's clock is ahead.
-pub async fn ask_hosts(
+pub async fn query_hosts(
     cluster: &Cluster,
     fleet: &mut Fleet,
     passwords: &BTreeMap<String, Secret>,
     besides: impl Fn(&Host) -> Vec<FactQuery>,
 ) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, i64>) {
     // Measure the clocks first: the slow queries of the second round would distort the result.
-    let clocks = runner::observe::facts::facts(cluster, fleet, LIMIT, |_| vec![]).await.skew_ms;
+    let clocks = runner::observe::facts::collect(cluster, fleet, QUERY_TIMEOUT, |_| vec![]).await.skew_ms;
     let queries = |host: &Host| {
         let queries = preflight::queries(cluster, host).into_iter().chain(besides(host));
         queries.map(|query| runner::credentials::secrets::fill_query(query, passwords)).collect()
     };
-    (runner::observe::facts::facts(cluster, fleet, LIMIT, queries).await.facts, clocks)
+    (runner::observe::facts::collect(cluster, fleet, QUERY_TIMEOUT, queries).await.facts, clocks)
 }

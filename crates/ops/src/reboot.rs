@@ -19,13 +19,13 @@ use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
 use crate::status;
 
-const REPLY_LIMIT: Duration = Duration::from_secs(600);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(600);
 /// The time for a host to boot, which may include a long memory test.
-const BOOT_LIMIT: Duration = Duration::from_secs(1200);
-const RECOVERY_LIMIT: Duration = Duration::from_secs(600);
+const BOOT_TIMEOUT: Duration = Duration::from_secs(1200);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(600);
 /// For how long SSH errors count as part of the reboot: sshd resets connections while it stops and starts.
 const SSH_GRACE: Duration = Duration::from_secs(60);
-const PAUSE: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Returns the cluster's health after the last host.
 pub async fn reboot(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Health, Failure> {
@@ -44,7 +44,7 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
     if hosts.len() > 1 && !fleet.absent.is_empty() {
         return Err(fleet.explain(Note::new("reboot-needs-all")).into());
     }
-    let listed = runner::actions::maintenance::listed(&mut fleet).await;
+    let listed = runner::actions::maintenance::entries(&mut fleet).await;
     let mut stoppable: Vec<_> = listed.iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect();
     let network = pod_network::check(&applied.cluster, hosts, &mut fleet).await;
     // A failed worker that is rebooted earlier may be repaired by that. The check is repeated before each host.
@@ -120,7 +120,7 @@ async fn restart(session: &Session, file: &ClusterFile, host: &HostName) -> Resu
         let (applied, mut fleet) = match session.connect_applied(file, Required::AllHosts, QUICK_LIMITS).await {
             Ok(connected) => connected,
             Err(_) if former_boot.is_some() && failing_since.get_or_insert_with(Instant::now).elapsed() < SSH_GRACE => {
-                sleep(PAUSE).await;
+                sleep(POLL_INTERVAL).await;
                 continue;
             }
             Err(failure) => {
@@ -129,22 +129,23 @@ async fn restart(session: &Session, file: &ClusterFile, host: &HostName) -> Resu
             }
         };
         failing_since = None;
-        let mut seen = runner::observe::facts::facts(&applied.cluster, &mut fleet, REPLY_LIMIT, |_| vec![]).await.facts;
+        let mut seen =
+            runner::observe::facts::collect(&applied.cluster, &mut fleet, REPLY_TIMEOUT, |_| vec![]).await.facts;
         match (&former_boot, seen.remove(host).map(|facts| facts.boot_id).zip(fleet.links.get(host))) {
             (None, Some((boot, link))) => {
-                link.call(runner::connection::call::reboot(), REPLY_LIMIT).await.map_err(Failure::failed)?;
+                link.call(runner::connection::call::reboot(), REPLY_TIMEOUT).await.map_err(Failure::failed)?;
                 former_boot = Some(boot);
                 session.report(Level::Info, Note::new("reboot-begun").with("host", host));
             }
             (None, None) => return Err(Failure::failed(Note::new("host-absent").with("host", host))),
             (Some(former), Some((boot, _))) if boot != *former => return Ok(()),
-            _ if begun.elapsed() > BOOT_LIMIT => {
+            _ if begun.elapsed() > BOOT_TIMEOUT => {
                 return Err(Failure::failed(Note::new("reboot-no-return").with("host", host)));
             }
             _ => {}
         }
         drop(fleet);
-        sleep(PAUSE).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -163,13 +164,13 @@ async fn await_recovery(
         if worse.is_empty() {
             return Ok(now);
         }
-        if begun.elapsed() > RECOVERY_LIMIT {
+        if begun.elapsed() > RECOVERY_TIMEOUT {
             return Err(Failure::failed(
                 Note::new("reboot-not-well").with("host", host).with("worse", worse.join(", ")),
             ));
         }
-        progress.update(transfers::of_health(&now));
-        sleep(PAUSE).await;
+        progress.update(transfers::from_health(&now));
+        sleep(POLL_INTERVAL).await;
     }
 }
 

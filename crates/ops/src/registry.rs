@@ -59,7 +59,7 @@ pub async fn switch(session: &Session, file: &ClusterFile, to_standby: bool) -> 
 pub async fn status(session: &Session, file: &ClusterFile, verify: bool) -> Result<Survey, Failure> {
     let (cluster, fleet) = connect(session, file, QUICK_LIMITS).await?;
     let mut damage = Vec::new();
-    for host in cluster.pair().into_iter().filter(|host| verify && fleet.links.contains_key(&host.name)) {
+    for host in cluster.bootstrap_hosts().into_iter().filter(|host| verify && fleet.links.contains_key(&host.name)) {
         let names = pair::verify(&fleet, host).await?;
         let note = Note::new("bootstrap-damaged").with("count", names.len()).with("names", abbreviated_list(&names));
         damage.extend((!names.is_empty()).then(|| (vec![host.name.clone()], note)));
@@ -111,7 +111,7 @@ pub(crate) async fn activate(
     match prepared.difference.removed.as_slice() {
         [] => session.emit(Event::Preview(&preview(&prepared))),
         removed => {
-            if let Some(warning) = builder::bundles::dropped_platform(&file.cluster, removed) {
+            if let Some(warning) = builder::bundles::removed_platform_warning(&file.cluster, removed) {
                 session.warn_once(warning);
             }
             let declined = Note::new("bootstrap-declined").with("names", abbreviated_list(removed));
@@ -120,10 +120,10 @@ pub(crate) async fn activate(
     }
     let activated = AtomicBool::new(false);
     let progress = |step: Step<'_>| {
-        activated.fetch_or(matches!(step, Step::Flipped), Ordering::SeqCst);
+        activated.fetch_or(matches!(step, Step::Activated), Ordering::SeqCst);
         session.emit(Event::PushProgress(step));
     };
-    let push = session.cancellation.run_until_cancelled(pair::carry_out(&cluster, &fleet, &prepared, &progress));
+    let push = session.cancellation.run_until_cancelled(pair::execute(&cluster, &fleet, &prepared, &progress));
     let outcome = session.phase(Phase::Push, push).await;
     let state =
         if activated.into_inner() { Note::new("bootstrap-half-flipped") } else { Note::new("bootstrap-push-stopped") };
@@ -155,8 +155,8 @@ fn preview(push: &Prepared<'_>) -> Preview {
     let note = note.with("number", push.generation.number).with("bundle", &push.generation.content.bundle);
     let mut preview = Preview::of(Level::Info, note);
     preview.sections.extend(push.is_new.then(|| Section::Content(push.difference.clone())));
-    if !push.hides.is_empty() {
-        preview.add(Level::Caution, Note::new("bootstrap-hides").with("names", abbreviated_list(&push.hides)));
+    if !push.shadowed_tags.is_empty() {
+        preview.add(Level::Caution, Note::new("bootstrap-hides").with("names", abbreviated_list(&push.shadowed_tags)));
     }
     preview.add_cautions(
         push.without_uploads.iter().map(|host| Note::new("bootstrap-without-uploads").with("host", host)),
@@ -183,7 +183,7 @@ fn extract(bundle: &Bundle, name: &str, directory: &Path) -> Result<Option<PathB
         copied.map_err(|error| Note::new("engines-failed").with("error", format!("{}: {error}", path.display())))?;
     if found != *digest {
         let _ = std::fs::remove_file(&path);
-        bundle.damaged(&[digest.clone()].into()).map_err(Failure::input)?;
+        bundle.report_damaged(&[digest.clone()].into()).map_err(Failure::input)?;
     }
     Ok(Some(path))
 }

@@ -46,7 +46,7 @@ pub(crate) async fn run(
         report
     };
     let mut report = session.phase(Phase::Run, locked).await?;
-    let explains_resumption = mode.explains_resumption || mode.renew.is_ca_rotation();
+    let explains_resumption = mode.explains_resumption || mode.rotation.is_ca_rotation();
     if report.declined && session.is_cancelled() {
         if !explains_resumption {
             session.report(Level::Progress, Note::new("apply-stopped-before"));
@@ -155,13 +155,13 @@ fn needs_snapshot(cluster: &Cluster, plan: &Plan) -> bool {
         (code::PLAN_KUBERNETES_VERSION, components::kubernetes::ID),
         (code::PLAN_KUBERNETES_ETCD_VERSION, components::kubernetes::ETCD),
     ];
-    announcements.into_iter().any(upgrades) && !components::backup_masters(cluster).is_empty()
+    announcements.into_iter().any(upgrades) && !components::backup_control_plane_nodes(cluster).is_empty()
 }
 
 pub(crate) async fn forward(session: Session, mut events: UnboundedReceiver<runner::Event>, rotation_follows: bool) {
     while let Some(event) = events.recv().await {
         match event {
-            runner::Event::Noted { note } if rotation_follows && note.code == code::AUTHORITY_OWED => {}
+            runner::Event::Noted { note } if rotation_follows && note.code == code::CA_ROTATION_PENDING => {}
             event => session.emit(Event::Step(event)),
         }
     }
@@ -179,7 +179,7 @@ async fn fail_back_registry(session: &Session, file: &ClusterFile, report: &mut 
         && !report.outcomes.is_empty()
         && report.health.remarks.iter().any(moved_in_run)
         && let Ok(mut fleet) = session.connect_with(file, Required::AnyHost, Limits::default()).await
-        && runner::actions::registry::bring_back(&file.cluster, &mut fleet).await
+        && runner::actions::registry::fail_back(&file.cluster, &mut fleet).await
     {
         report.health.remarks.retain(|note| note.code != code::BOOTSTRAP_ON_STANDBY);
         // Before the first push, the move is part of the deployment and affects no client.
@@ -191,7 +191,7 @@ async fn fail_back_registry(session: &Session, file: &ClusterFile, report: &mut 
 
 /// Whether every step of a run was done on every host.
 pub(crate) fn reached_all_hosts(report: &Report) -> bool {
-    report.complete() && !report.cut_short && report.absent.is_empty()
+    report.complete() && !report.was_cut_short && report.absent.is_empty()
 }
 
 /// What the file requires and this version cannot deploy. Half a cluster would be of no use.

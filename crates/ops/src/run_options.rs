@@ -6,7 +6,7 @@ use components::kubernetes::authorities::Authorities;
 use model::{Cluster, HostName};
 use planner::Plan;
 use planner::select::{Selection, parse_numbers};
-use runner::credentials::rotation::Renew;
+use runner::credentials::rotation::Rotation;
 use runner::execution::context::HoldAt;
 use wire::Note;
 use wire::encryption::Keyring;
@@ -91,7 +91,7 @@ pub(crate) struct Mode {
     pub releases: bool,
     /// Install the newest packages.
     pub upgrade: bool,
-    pub renew: Renew,
+    pub rotation: Rotation,
     /// The CAs of a snapshot, which replace those of Kubernetes.
     pub authorities: Option<Authorities>,
     /// The encryption keys of a snapshot, which are added to those of Kubernetes.
@@ -108,7 +108,7 @@ pub(crate) struct Mode {
 
 impl Mode {
     /// A run whose plan was part of the confirmed preview.
-    pub fn confirmed(renew: Renew) -> Self {
-        Self { approval: Approval::Given, renew, ..Self::default() }
+    pub fn confirmed(renew: Rotation) -> Self {
+        Self { approval: Approval::Given, rotation: renew, ..Self::default() }
     }
 }

@@ -8,7 +8,7 @@ use planner::health::ClusterReports;
 use planner::instances::Instance;
 use planner::restart::{self, Restart};
 use runner::actions::service::{LockedRun, observe};
-use runner::{FACTS_LIMIT, Fleet, StepOutcome};
+use runner::{FACTS_TIMEOUT, Fleet, StepOutcome};
 use serde::Serialize;
 use ssh::Limits;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
@@ -25,7 +25,7 @@ use crate::session::Session;
 use crate::status;
 
 /// An unresponsive host must not delay the list for long.
-const LIST_LIMIT: Duration = Duration::from_secs(5);
+const LIST_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Serialize)]
 pub struct Listing {
@@ -39,7 +39,7 @@ pub async fn list(session: &Session, file: &ClusterFile) -> Result<Listing, Fail
 }
 
 async fn listing(cluster: &Cluster, fleet: &mut Fleet) -> Listing {
-    let observed = observe(cluster, fleet, LIST_LIMIT).await;
+    let observed = observe(cluster, fleet, LIST_TIMEOUT).await;
     Listing { instances: observed.instances, unreachable: observed.absent }
 }
 
@@ -142,8 +142,8 @@ impl Request<'_> {
 
     async fn plan(&self, fleet: &mut Fleet) -> Result<Planned, Failure> {
         let cluster = &self.applied.cluster;
-        let observed = observe(cluster, fleet, FACTS_LIMIT).await;
-        let state = runner::state::revision::newest(&observed.facts).ok_or_else(|| fleet.no_state())?;
+        let observed = observe(cluster, fleet, FACTS_TIMEOUT).await;
+        let state = runner::state::revision::newest(&observed.facts).ok_or_else(|| fleet.missing_state_error())?;
         // Another run may have ended between the connection and the lock.
         if state.file != self.applied.text && !model::parse(&state.file).is_ok_and(|it| it.services == cluster.services)
         {

@@ -19,7 +19,7 @@ use crate::session::Session;
 use crate::{backup, engines, reboot};
 
 /// For the package lists of all hosts.
-const LISTS_LIMIT: Duration = Duration::from_secs(600);
+const PACKAGE_LISTS_TIMEOUT: Duration = Duration::from_secs(600);
 
 #[derive(Clone, Debug, Default)]
 pub struct UpgradeOptions {
@@ -74,7 +74,7 @@ pub async fn upgrade(session: &Session, file: &ClusterFile, options: &UpgradeOpt
 }
 
 fn takes_backup(file: &ClusterFile, options: &UpgradeOptions) -> bool {
-    !options.no_backup && !components::backup_keepers(&file.cluster).is_empty()
+    !options.no_backup && !components::backup_access_hosts(&file.cluster).is_empty()
 }
 
 /// An upgrade whose phases have all been checked.
@@ -148,7 +148,10 @@ async fn survey(
     excluded: &[HostName],
 ) -> Result<Survey, Failure> {
     let mut fleet = session.connect(file).await?;
-    let state = runner::observe::health::kept(&mut fleet, LISTS_LIMIT).await.0.ok_or_else(|| fleet.no_state())?;
+    let state = runner::observe::health::stored_state_and_progress(&mut fleet, PACKAGE_LISTS_TIMEOUT)
+        .await
+        .0
+        .ok_or_else(|| fleet.missing_state_error())?;
     fleet.links.retain(|host, _| !excluded.contains(host));
     fleet.absent.retain(|host, _| !excluded.contains(host));
     let from_image = image_named || state.engines.is_some();
@@ -157,7 +160,9 @@ async fn survey(
         session.report(Level::Progress, Note::new("upgrade-looking"));
         queries.insert(0, query::package_lists().into());
     }
-    let seen = runner::observe::facts::facts(&file.cluster, &mut fleet, LISTS_LIMIT, |_| queries.clone()).await.facts;
+    let seen = runner::observe::facts::collect(&file.cluster, &mut fleet, PACKAGE_LISTS_TIMEOUT, |_| queries.clone())
+        .await
+        .facts;
     let mut outdated = Vec::new();
     for host in fleet.links.keys() {
         let answer = |query| seen.get(host)?.get(&query);
@@ -186,8 +191,9 @@ async fn plan_engines(
     preview: &mut Preview,
 ) -> Result<bool, Failure> {
     let (inputs, mut fleet) = crate::inputs::load(session, file, run, mode).await?;
-    let plan =
-        runner::execution::forecast::complete_run(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
+    let plan = runner::execution::forecast::plan_complete_run(&inputs, &mut fleet)
+        .await
+        .map_err(|error| file.failure(error))?;
     if plan.is_empty() {
         preview
             .add(Level::Info, if mode.upgrade { Note::new("upgrade-newest") } else { Note::new("upgrade-image-same") });

@@ -19,7 +19,7 @@ pub const AUTHORITY_DAYS: i64 = template::ROOT_DAYS;
 
 /// The subject of a certificate.
 #[derive(Clone, Copy, Debug)]
-pub struct Holder<'a> {
+pub struct Subject<'a> {
     pub user: &'a str,
     pub group: Option<&'a str>,
     /// The names and addresses of a server; none for a client.
@@ -27,7 +27,7 @@ pub struct Holder<'a> {
     pub days: i64,
 }
 
-impl<'a> Holder<'a> {
+impl<'a> Subject<'a> {
     pub const fn client(user: &'a str, group: Option<&'a str>) -> Self {
         Self { user, group, subjects: &[], days: DAYS }
     }
@@ -52,7 +52,7 @@ pub fn new_signing_key() -> Result<(Secret, String), Error> {
 }
 
 /// The public key of an existing signing key.
-pub fn public_half(key: &Secret) -> Option<String> {
+pub fn public_key(key: &Secret) -> Option<String> {
     KeyPair::from_pem(key.expose()).ok().map(|key| key.public_key_pem())
 }
 
@@ -69,7 +69,7 @@ pub fn new_encryption_key() -> Keyring {
 /// When the CA cannot sign, or a subject is not a valid name.
 pub fn issue(
     issuer: &Intermediate,
-    holder: Holder<'_>,
+    holder: Subject<'_>,
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
@@ -84,7 +84,7 @@ pub fn issue(
 /// As [`issue`].
 pub fn issue_serving(
     issuer: &Intermediate,
-    holder: Holder<'_>,
+    holder: Subject<'_>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
     issue_with_usages(issuer, holder, vec![ExtendedKeyUsagePurpose::ServerAuth], None, now)
@@ -92,7 +92,7 @@ pub fn issue_serving(
 
 fn issue_with_usages(
     issuer: &Intermediate,
-    holder: Holder<'_>,
+    holder: Subject<'_>,
     usages: Vec<ExtendedKeyUsagePurpose>,
     key: Option<&Secret>,
     now: OffsetDateTime,
@@ -127,19 +127,19 @@ pub fn issue_member(
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
-    let issued = issue(issuer, Holder { subjects, ..Holder::client(name::truncate(common_name), None) }, key, now)?;
-    Ok(IssuedCertificate { chain: issued.chain + crate::first(&issuer.certificate), ..issued })
+    let issued = issue(issuer, Subject { subjects, ..Subject::client(name::truncate(common_name), None) }, key, now)?;
+    Ok(IssuedCertificate { chain: issued.chain + crate::first_certificate(&issuer.certificate), ..issued })
 }
 
 /// Finds the CA with this key among the certificates of a PEM text.
 pub fn find_ca_by_key(authorities: &str, key: &Secret) -> Option<Intermediate> {
-    let certificate = crate::each(authorities).find(|one| crate::fits(one, key))?;
+    let certificate = crate::split_certificates(authorities).find(|one| crate::key_matches(one, key))?;
     Some(Intermediate { certificate: certificate.to_owned(), key: key.clone() })
 }
 
 /// The expiry of the first certificate in a text, if this CA has signed it. The text may also contain keys.
 pub fn valid_until(text: &str, authority: &str) -> Option<OffsetDateTime> {
-    let first = crate::first(text.get(text.find("-----BEGIN CERTIFICATE-----")?..)?);
+    let first = crate::first_certificate(text.get(text.find("-----BEGIN CERTIFICATE-----")?..)?);
     let (leaf, issuer) = (crate::read::blocks(first)?, crate::read::blocks(authority)?);
     let (leaf, issuer) = (crate::read::certificate(leaf.first()?)?, crate::read::certificate(issuer.first()?)?);
     crate::read::is_signed_by(&leaf, &issuer).then(|| crate::read::validity(&leaf).1)
@@ -153,10 +153,10 @@ mod tests {
     fn a_renewal_keeps_the_key_and_adds_no_group() {
         let now = OffsetDateTime::now_utc();
         let (ca, other) = (new_authority("demo", now).unwrap(), new_authority("demo", now).unwrap());
-        let holder = Holder::client("system:node:a", Some("system:nodes"));
+        let holder = Subject::client("system:node:a", Some("system:nodes"));
         let first = issue(&ca, holder, None, now).unwrap();
         let second = issue(&ca, holder, Some(&first.key), now + time::Duration::days(358)).unwrap();
-        assert!(crate::fits(&second.chain, &first.key));
+        assert!(crate::key_matches(&second.chain, &first.key));
         let until = |issued: &IssuedCertificate| {
             valid_until(&format!("{}{}", issued.key.expose(), issued.chain), &ca.certificate)
         };

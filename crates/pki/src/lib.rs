@@ -22,6 +22,6 @@ pub use authority::{Intermediate, Root, anchor, new_intermediate, new_root, rene
 pub use chain::{client_problems, valid_until};
 pub use error::Error;
 pub use leaf::{distinguished_name, issue, issue_client, issue_server};
-pub use read::{each, first};
-pub use renewal::{Reason, fits, intermediate_needs_renewal, needs_renewal};
-pub use supplied::{covers, given};
+pub use read::{first_certificate, split_certificates};
+pub use renewal::{Reason, intermediate_needs_renewal, key_matches, needs_renewal};
+pub use supplied::{covers, parse_supplied};

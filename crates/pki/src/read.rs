@@ -14,12 +14,12 @@ pub(crate) fn blocks(pem: &str) -> Option<Vec<Pem>> {
 }
 
 /// The first certificate of a PEM text. Among several trusted roots, it is the one for new certificates.
-pub fn first(pem: &str) -> &str {
-    each(pem).next().unwrap_or_default()
+pub fn first_certificate(pem: &str) -> &str {
+    split_certificates(pem).next().unwrap_or_default()
 }
 
 /// Every certificate of a PEM text, verbatim.
-pub fn each(pem: &str) -> impl Iterator<Item = &str> {
+pub fn split_certificates(pem: &str) -> impl Iterator<Item = &str> {
     pem.split_inclusive(END)
 }
 

@@ -47,7 +47,7 @@ impl Reason {
 
 /// Why a host's chain must be reissued, if it must. Returns the first [`Reason`] that applies.
 ///
-/// `chain_pem` is the file's content, or empty without a file. Use [`fits`] to check that the key matches.
+/// `chain_pem` is the file's content, or empty without a file. Use [`key_matches`] to check that the key matches.
 pub fn needs_renewal(
     chain_pem: &str,
     key_pem_present: bool,
@@ -82,7 +82,7 @@ pub fn needs_renewal(
 pub fn intermediate_needs_renewal(intermediate: &Intermediate, root_pem: &str, now: OffsetDateTime) -> Option<Reason> {
     let blocks = read::blocks(&intermediate.certificate).unwrap_or_default();
     let Some(certificate) = blocks.first().and_then(read::certificate) else { return Some(Reason::Damaged) };
-    if !fits(&intermediate.certificate, &intermediate.key) {
+    if !key_matches(&intermediate.certificate, &intermediate.key) {
         return Some(Reason::Damaged);
     }
     let root_blocks = read::blocks(root_pem).unwrap_or_default();
@@ -93,7 +93,7 @@ pub fn intermediate_needs_renewal(intermediate: &Intermediate, root_pem: &str, n
 }
 
 /// Whether a private key matches the chain's first certificate. A crash between writing the two leaves a mismatch.
-pub fn fits(chain_pem: &str, key_pem: &Secret) -> bool {
+pub fn key_matches(chain_pem: &str, key_pem: &Secret) -> bool {
     let blocks = read::blocks(chain_pem).unwrap_or_default();
     let (Some(leaf), Ok(key)) = (blocks.first().and_then(read::certificate), KeyPair::from_pem(key_pem.expose()))
     else {

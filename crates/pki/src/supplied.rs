@@ -15,7 +15,7 @@ use crate::read;
 ///
 /// # Errors
 /// When they cannot be used to serve clients now.
-pub fn given(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(String, Secret), Note> {
+pub fn parse_supplied(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(String, Secret), Note> {
     let certificates = blocks(certificates, "CERTIFICATE");
     if let Some(index) = certificates.iter().position(|block| validity(block).is_none()).filter(|index| *index > 0) {
         return Err(Note::new("tls-damaged").with("number", index + 1));
@@ -75,7 +75,7 @@ mod tests {
         let issue = || crate::issue_server(&authority, "a", &["a.example.com".to_owned()], now).unwrap();
         let (one, other) = (issue(), issue());
         let both = format!("Bag Attributes\n{}{}", one.key.expose(), one.chain).replace('\n', "\r\n");
-        assert_eq!(given(&both, &Secret::new(both.clone()), now), Ok((one.chain.clone(), one.key.clone())));
+        assert_eq!(parse_supplied(&both, &Secret::new(both.clone()), now), Ok((one.chain.clone(), one.key.clone())));
         let plain = format!("{}{}", one.chain, one.key.expose());
         for saved in [
             plain.replace("-----\n-----", "----------"),
@@ -85,10 +85,13 @@ mod tests {
             plain.replace('\n', "\n\n  "),
             format!("# {}\n{plain}", other.chain.replace('\n', "\n# ")),
         ] {
-            assert_eq!(given(&saved, &Secret::new(saved.clone()), now), Ok((one.chain.clone(), one.key.clone())));
+            assert_eq!(
+                parse_supplied(&saved, &Secret::new(saved.clone()), now),
+                Ok((one.chain.clone(), one.key.clone()))
+            );
         }
         assert!(covers(&one.chain, "a.example.com") && !covers(&one.chain, "b.example.com"));
-        let refused = |chain: &str, key: &Secret, now| given(chain, key, now).unwrap_err().code;
+        let refused = |chain: &str, key: &Secret, now| parse_supplied(chain, key, now).unwrap_err().code;
         assert_eq!(refused(&one.chain[..one.chain.len() - 100], &one.key, now), "tls-damaged");
         assert_eq!(refused(&one.chain, &other.key, now), "tls-other-key");
         assert_eq!(refused(&one.chain, &one.key, now + time::Duration::days(400)), "tls-not-valid");

@@ -6,7 +6,7 @@ use std::io::{Read, Write};
 use std::sync::Arc;
 
 use pki::{
-    Error, Intermediate, Reason, Root, fits, intermediate_needs_renewal, issue, issue_client, needs_renewal,
+    Error, Intermediate, Reason, Root, intermediate_needs_renewal, issue, issue_client, key_matches, needs_renewal,
     new_intermediate, new_root,
 };
 use proptest::prelude::*;
@@ -92,7 +92,7 @@ fn an_issued_certificate_needs_no_renewal() {
     for subjects in [subjects(), shuffled] {
         assert_eq!(needs_renewal(&issued.chain, true, &root.certificate, NAME, &subjects, now), None);
     }
-    assert!(fits(&issued.chain, &issued.key));
+    assert!(key_matches(&issued.chain, &issued.key));
     assert_eq!(intermediate_needs_renewal(&intermediate, &root.certificate, now), None);
 }
 
@@ -138,9 +138,9 @@ fn each_reason_to_renew() {
     assert_eq!(with(NAME, &subjects()[1..], true), Some(Reason::OtherSubjects));
     assert_eq!(with(NAME, &[subjects(), vec!["10.88.0.12".to_owned()]].concat(), true), Some(Reason::OtherSubjects));
     assert!(
-        !fits(&issued.chain, &elsewhere.key)
-            && !fits("", &issued.key)
-            && !fits(&issued.chain, &Secret::new(String::new()))
+        !key_matches(&issued.chain, &elsewhere.key)
+            && !key_matches("", &issued.key)
+            && !key_matches(&issued.chain, &Secret::new(String::new()))
     );
     let late = now + Duration::days(1826 * 2 / 3 + 1);
     assert_eq!(intermediate_needs_renewal(&intermediate, &root.certificate, late), Some(Reason::Expiring));

@@ -11,7 +11,7 @@ use crate::health::ClusterReports;
 use crate::slow::timed_out;
 
 /// How long probes must keep timing out before their component counts as down.
-pub const TIMEOUT_PATIENCE: Duration = Duration::from_secs(20);
+pub const CONFIRMATION_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The rounds of probes before one decision.
 #[derive(Debug, Default)]
@@ -28,7 +28,7 @@ impl Confirmation {
         guard: impl Fn(ClusterReports<'_>) -> Result<(), E>,
     ) -> Option<Result<(), E>> {
         match guard(seen) {
-            Ok(()) => (elapsed >= TIMEOUT_PATIENCE || !relies_on_timeouts(seen, guard)).then_some(Ok(())),
+            Ok(()) => (elapsed >= CONFIRMATION_TIMEOUT || !relies_on_timeouts(seen, guard)).then_some(Ok(())),
             // A probe also fails during a leader election, so a refusal that follows from a failure needs two rounds.
             Err(refusal) => {
                 let is_final = self.has_refused || seen.reports.values().flatten().all(|report| report.ok);

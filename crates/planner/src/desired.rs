@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::{At, ClusterFacts, Component, installed};
+use components::{ClusterFacts, Component, HostFacts, installed};
 use model::{Cluster, Engines, Host, HostName};
 use wire::engines::ImageSet;
 use wire::{FactQuery, Facts, Resource};
@@ -78,7 +78,7 @@ fn parts_of(view: ClusterFacts<'_>, supply: Supply<'_>) -> Vec<Part> {
     for component in components::all().iter().copied() {
         for host in component.hosts(cluster) {
             let Some(facts) = facts.get(&host.name) else { continue };
-            let at = At { cluster, host, facts };
+            let at = HostFacts { cluster, host, facts };
             let packages = component.descriptor().packages;
             let resources = match supply {
                 Supply::Image(images) => installed::desired(component, at, images.nearest(facts.architecture)),

@@ -26,7 +26,7 @@ fn data_unit(component: &str) -> Option<&'static str> {
 }
 
 /// Refuses to drain, stop or remove a host while it restores data into the live database.
-pub fn no_restore(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
+pub fn check_no_restore(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
     let refusal = hosts.iter().find_map(|host| {
         let what = seen.reports.get(host)?.iter().find_map(|report| report.readings.get(RESTORE_UNDER_WAY))?;
         Some(Note::new("host-restoring").with("host", host).with("what", what))
@@ -101,13 +101,13 @@ fn has_backend(seen: ClusterReports<'_>, requirement: &Requirement, all: &[Requi
     requirement.stateful || backends.peek().is_none() || backends.any(works)
 }
 
-/// The hosts whose probe results [`guard`] and [`doubts`] need when these components restart on a host.
+/// The hosts whose probe results [`guard`] and [`inconclusive_probes`] need when these components restart on a host.
 pub fn hosts_to_probe(cluster: &Cluster, disturbed: &[&str], host: &HostName) -> BTreeSet<HostName> {
-    witnesses(cluster, disturbed).into_iter().chain([host.clone()]).collect()
+    common_hosts_to_probe(cluster, disturbed).into_iter().chain([host.clone()]).collect()
 }
 
 /// The part of [`hosts_to_probe`] that is the same for every host of a rolling restart.
-pub fn witnesses(cluster: &Cluster, disturbed: &[&str]) -> BTreeSet<HostName> {
+pub fn common_hosts_to_probe(cluster: &Cluster, disturbed: &[&str]) -> BTreeSet<HostName> {
     let at_stake = |leaf: &str| disturbed.iter().any(|component| is_part(leaf, component));
     let mut hosts = BTreeSet::new();
     for (_, rule) in components::capabilities(cluster) {
@@ -124,7 +124,7 @@ pub fn witnesses(cluster: &Cluster, disturbed: &[&str]) -> BTreeSet<HostName> {
 }
 
 /// The note to show while waiting for a refusal to clear.
-pub fn while_waiting(refusal: Note) -> Note {
+pub fn waiting_note(refusal: Note) -> Note {
     match (refusal.code == REFUSED, refusal.args.get("capability"), refusal.args.get("down")) {
         (true, Some(capability), Some(down)) => {
             let note = Note::new("guard-waits").with("capability", capability);
@@ -137,7 +137,7 @@ pub fn while_waiting(refusal: Note) -> Note {
 
 /// Returns a note if one probe round is not enough to allow this member's restart. Its quorum seems lost, so [`guard`]
 /// has nothing to protect, but the member itself works, its host did not report, or a probe timed out.
-pub fn doubts(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Option<Note> {
+pub fn inconclusive_probes(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Option<Note> {
     data_unit(component)?;
     let now = |c: &str, h: &HostName| seen.up(c, h);
     let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
@@ -175,7 +175,7 @@ pub fn check_maintenance_reliance(
 }
 
 /// Refuses to stop these hosts if something that works now would go down.
-pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
+pub fn refuse_outage(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
     crate::outage::check(seen, hosts, &[]).map_err(|refusal| refusal.note)
 }
 

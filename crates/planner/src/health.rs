@@ -165,7 +165,7 @@ impl Health {
     /// remains until the next backup.
     pub fn settled(&self, cluster: &Cluster) -> bool {
         let is_not_awaited = |c: &ComponentHealth| {
-            let Some(k) = components::of_leaf(&c.component) else { return false };
+            let Some(k) = components::by_leaf(&c.component) else { return false };
             k.hosts(cluster).iter().all(|h| k.monitoring().readiness_probes(cluster, h).is_empty())
         };
         let works_or_yields = |c: &ComponentHealth| {
@@ -212,9 +212,10 @@ pub fn health_from(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> H
 
 fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
     // Omit a capability that runs on no cluster host, unless its external dependency is probed.
-    let watched = components::watched_outside(seen.cluster);
+    let watched = components::monitored_external_dependencies(seen.cluster);
     let is_observed = |rule: &Rule| {
-        !rule.leaves().is_empty() || rule.outside().iter().any(|what| watched.iter().any(|(w, _)| w == what))
+        !rule.leaves().is_empty()
+            || rule.external_dependencies().iter().any(|what| watched.iter().any(|(w, _)| w == what))
     };
     let rules = components::capabilities(seen.cluster).into_iter().filter(|(_, rule)| is_observed(rule));
     let mut remarks = BTreeSet::new();
@@ -305,7 +306,7 @@ fn capability_health(
     let together = |c: &str, h: &HostName| seen.up(c, h) || (seen.runs(c, h) && all_run(c));
     let healing = !now.works && settled.holds_with(Losses::AtOnce, &together, &outside);
     let mut works = healing || (now.works && settled.holds_with(Losses::AtOnce, &up, &outside));
-    let lost = rule.outside().into_iter().filter(|what| !outside(what));
+    let lost = rule.external_dependencies().into_iter().filter(|what| !outside(what));
     notes.extend(lost.map(|what| Note::new("outside-lost").with("what", what)));
     for (host, reports) in seen.reports {
         let counts = |r: &ProbeReport| leaves.iter().any(|(component, of)| *component == r.component && *of == host);

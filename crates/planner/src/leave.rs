@@ -17,7 +17,7 @@ pub const NOT_JOINED: &str = "node-not-joined";
 
 /// One action of a host's removal.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Move {
+pub enum RemovalAction {
     /// Another member removes the host from this component's group.
     RemoveMember { component: &'static str, resources: Vec<Resource> },
     /// Moves the host's role as primary or synchronous replica of a replicated database to another host.
@@ -27,15 +27,15 @@ pub enum Move {
 }
 
 /// The actions that remove a host, in order. Each is idempotent.
-pub fn moves(cluster: &Cluster, host: &HostName) -> Vec<Move> {
+pub fn removal_actions(cluster: &Cluster, host: &HostName) -> Vec<RemovalAction> {
     let removals = components::all().iter().map(|c| (c.id(), c.membership().remove_member(cluster, host)));
     let removals = removals.filter(|(_, r)| !r.is_empty());
     // A drain may be refused, so it comes while the host still has all its votes.
     let (drains, votes): (Vec<_>, Vec<_>) =
         removals.partition(|(_, resources)| resources.iter().any(Resource::takes_long));
-    let of = |(component, resources)| Move::RemoveMember { component, resources };
+    let of = |(component, resources)| RemovalAction::RemoveMember { component, resources };
     let (drains, votes) = (drains.into_iter().map(of), votes.into_iter().map(of));
-    drains.chain([Move::HandOver]).chain(votes).chain([Move::Withdraw]).collect()
+    drains.chain([RemovalAction::HandOver]).chain(votes).chain([RemovalAction::Withdraw]).collect()
 }
 
 /// The hosts of `before` that `after` has neither by name nor by address.
@@ -55,15 +55,18 @@ pub fn joining<'c>(before: &Cluster, after: &'c Cluster) -> Vec<&'c Host> {
 }
 
 /// The components that keep data on a host.
-pub fn groups<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'static dyn Component> + 'c {
+pub fn stateful_components<'c>(
+    cluster: &'c Cluster,
+    host: &'c Host,
+) -> impl Iterator<Item = &'static dyn Component> + 'c {
     components::on(cluster, host).filter(|component| component.data_unit().is_some())
 }
 
 /// The stateful groups of `former` that its successor is not a member of in the intermediate cluster `both`.
-pub fn lacking(both: &Cluster, former: &HostName) -> Vec<&'static dyn Component> {
+pub fn missing_groups(both: &Cluster, former: &HostName) -> Vec<&'static dyn Component> {
     let joins =
         |c: &&dyn Component| both.successor(former).is_some_and(|new| c.hosts(both).iter().any(|h| h.name == new.name));
-    both.host(former).into_iter().flat_map(|host| groups(both, host)).filter(|c| !joins(c)).collect()
+    both.host(former).into_iter().flat_map(|host| stateful_components(both, host)).filter(|c| !joins(c)).collect()
 }
 
 /// Whether every capability of `after` can work with only the members of the intermediate cluster `both`. It cannot if
@@ -78,9 +81,11 @@ pub fn covers(both: &Cluster, after: &Cluster) -> bool {
 }
 
 /// Refuses the removal while a successor is unreachable, or does not yet work in one of its stateful groups.
-pub fn joined(seen: ClusterReports<'_>, leaving: &[HostName]) -> Result<(), Note> {
+pub fn check_successors_joined(seen: ClusterReports<'_>, leaving: &[HostName]) -> Result<(), Note> {
     for (former, new) in leaving.iter().filter_map(|former| Some((former, seen.cluster.successor(former)?))) {
-        if !seen.reports.contains_key(&new.name) || groups(seen.cluster, new).any(|c| !seen.up(c.id(), &new.name)) {
+        if !seen.reports.contains_key(&new.name)
+            || stateful_components(seen.cluster, new).any(|c| !seen.up(c.id(), &new.name))
+        {
             return Err(Note::new(NOT_JOINED).with("host", former).with("successor", &new.name));
         }
     }
@@ -110,10 +115,11 @@ pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
 
 /// Whether a run can reach `both`: every copy of data stays on its host, and the groups of `former` get a successor.
 fn can_grow_to(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
-    let keeps = |host: &Host| groups(before, host).all(|c| c.hosts(both).iter().any(|h| h.name == host.name));
+    let keeps =
+        |host: &Host| stateful_components(before, host).all(|c| c.hosts(both).iter().any(|h| h.name == host.name));
     before.hosts.iter().all(keeps)
         && components::all().iter().all(|component| component.preflight().change_refusal(before, both).is_none())
-        && lacking(both, former).iter().all(|component| component.descriptor().replacement_joins_later)
+        && missing_groups(both, former).iter().all(|component| component.descriptor().replacement_joins_later)
 }
 
 /// A note for each unfinished replacement.
@@ -135,7 +141,7 @@ mod tests {
     fn later(text: &str, former: &str) -> Option<Vec<&'static str>> {
         let next = model::edit::with_successor(text, former, "new", "10.88.0.77".parse().unwrap()).unwrap();
         let (_, both) = with_successors(text, &next)?;
-        Some(lacking(&both, &former.into()).iter().map(|component| component.id()).collect())
+        Some(missing_groups(&both, &former.into()).iter().map(|component| component.id()).collect())
     }
 
     #[test]
@@ -148,7 +154,7 @@ mod tests {
         assert_eq!(later(&bricks, "node3"), None);
         assert_eq!(with_successors(GALERA, GALERA), None);
         let kubernetes = model::preset(model::Preset::Kubernetes);
-        assert_eq!(later(kubernetes, model::parse(kubernetes).unwrap().masters()[0].name.as_str()), None);
+        assert_eq!(later(kubernetes, model::parse(kubernetes).unwrap().control_plane_nodes()[0].name.as_str()), None);
     }
 
     #[test]
@@ -173,9 +179,16 @@ mod tests {
 
     #[test]
     fn the_database_is_handed_over_while_the_host_still_has_its_vote() {
-        let moves = moves(&model::parse(REPLICATION).unwrap(), &"node1".into());
+        let moves = removal_actions(&model::parse(REPLICATION).unwrap(), &"node1".into());
         assert!(
-            matches!(moves[..], [Move::HandOver, Move::RemoveMember { component: "etcd", .. }, Move::Withdraw]),
+            matches!(
+                moves[..],
+                [
+                    RemovalAction::HandOver,
+                    RemovalAction::RemoveMember { component: "etcd", .. },
+                    RemovalAction::Withdraw
+                ]
+            ),
             "{moves:?}"
         );
     }

@@ -4,7 +4,7 @@
 use std::net::IpAddr;
 
 use components::VipRoles;
-use model::{Cluster, Endpoint, EndpointKind, Host, Owner, Through, Vip};
+use model::{BalancerKind, Cluster, Endpoint, EndpointKind, Host, Owner, Vip};
 use wire::{Probe, Progress};
 
 use crate::select::Selection;
@@ -20,7 +20,7 @@ pub fn previous_if_unfinished<'p>(
 
 /// The intermediate cluster between the last applied file and this one: endpoints whose virtual IP changes serve at
 /// both addresses, and names still point to the old one. `None` if no address needs this overlap.
-pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
+pub fn overlap_cluster(before: &Cluster, after: &Cluster) -> Option<Cluster> {
     let mut taken: Vec<u8> = after.vips().map(|(_, vip)| vip.vrid).collect();
     let mut former = Vec::new();
     for (endpoint, vip) in before.vips() {
@@ -30,7 +30,7 @@ pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
         let ours = [endpoint, now].iter().all(|e| e.ports_by == Owner::Quorate);
         // The bootstrap pair has one name and one port, so the old address could not serve clients.
         let renamed = endpoint.pair && components::registry::service(before) != components::registry::service(after);
-        let serves_both = ours && !renamed && now.through.is_none_or(Through::serves_several_addresses);
+        let serves_both = ours && !renamed && now.through.is_none_or(BalancerKind::serves_several_addresses);
         if !moves
             || !serves_both
             || is_assigned(after, vip.address)
@@ -87,12 +87,12 @@ pub fn probes_of_former(between: &Cluster, host: &Host) -> Vec<Probe> {
 }
 
 /// Selects the steps that make both addresses serve. Nothing else runs before the names change.
-pub fn first(between: &Cluster) -> Selection {
+pub fn overlap_steps(between: &Cluster) -> Selection {
     select_by_role(between, |addresses| addresses.serves)
 }
 
 /// Selects the steps that point names to the new addresses, and stop balancers from accepting clients at the old ones.
-pub fn last(between: &Cluster) -> Selection {
+pub fn redirect_steps(between: &Cluster) -> Selection {
     select_by_role(between, |addresses| addresses.redirects)
 }
 
@@ -113,22 +113,22 @@ mod tests {
     #[test]
     fn both_addresses_serve_while_a_virtual_ip_changes() {
         let (before, after) = (cluster(&[]), cluster(&[("10.88.0.101", "10.88.0.111")]));
-        assert_eq!(between(&before, &before), None);
-        let between = between(&before, &after).unwrap();
+        assert_eq!(overlap_cluster(&before, &before), None);
+        let between = overlap_cluster(&before, &after).unwrap();
         let of = |cluster: &Cluster| {
             let vips = cluster.vips().filter(|(e, _)| e.name == model::DATABASE);
             vips.map(|(e, vip)| (e.tag(), vip.address.to_string(), vip.vrid)).collect::<Vec<_>>()
         };
         let [old, new] = [&before, &after].map(|c| of(c).remove(0));
         assert_eq!(of(&between), [new, ("database-former".to_owned(), old.1, old.2)]);
-        assert_eq!(first(&between).only, ["kernel", "balancer", "gateway", "vip"]);
-        assert_eq!(last(&between).only, ["names", "balancer", "gateway"]);
+        assert_eq!(overlap_steps(&between).only, ["kernel", "balancer", "gateway", "vip"]);
+        assert_eq!(redirect_steps(&between).only, ["names", "balancer", "gateway"]);
     }
 
     #[test]
     fn swapped_addresses_get_no_overlap() {
         let swapped = cluster(&[("10.88.0.101", "x"), ("10.88.0.100", "10.88.0.101"), ("x", "10.88.0.100")]);
-        assert_eq!(between(&cluster(&[]), &swapped), None);
+        assert_eq!(overlap_cluster(&cluster(&[]), &swapped), None);
     }
 
     #[test]
@@ -137,8 +137,8 @@ mod tests {
         let before = model::parse(text).unwrap();
         let (_, vip) = before.vips().find(|(e, _)| e.name == model::DATABASE).unwrap();
         let after = model::parse(&text.replace(&vip.address.to_string(), "10.88.0.222")).unwrap();
-        let between = between(&before, &after).unwrap();
-        assert!(first(&between).only.contains(&"agent".to_owned()));
+        let between = overlap_cluster(&before, &after).unwrap();
+        assert!(overlap_steps(&between).only.contains(&"agent".to_owned()));
         let asked: Vec<_> = probes_of_former(&between, &between.hosts[0]).into_iter().map(|p| p.name).collect();
         assert_eq!(asked, ["reach-database-former-3306", "holds-database-former"]);
     }

@@ -59,7 +59,7 @@ fn add_basic_dependencies(steps: &mut [Step], memberships: &BTreeMap<&str, Membe
         let initial_member = bootstraps(&step.host);
         let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.when_ready);
         let first = |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.prepares_host);
-        let signs = step.signs();
+        let signs = step.issues_certificate();
         let names_source = |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.names_package_source);
         let installs =
             step.resources.iter().any(|r| matches!(r, Resource::Package { image: None, .. } | Resource::Release(_)));
@@ -280,7 +280,7 @@ fn rolling_predecessors(steps: &[Step], memberships: &BTreeMap<&str, MembershipP
     for (component, mut row) in rows {
         let last = memberships.get(component).and_then(|m| m.last.as_ref());
         let comes_first = |step: &Step, membership: &MembershipPlan| {
-            let by_act = step.resources.iter().any(Resource::disturbs)
+            let by_act = step.resources.iter().any(Resource::is_disruptive)
                 && membership.first.iter().any(|(host, _)| *host == step.host);
             by_act || restarted_first(step, membership).next().is_some()
         };

@@ -15,7 +15,7 @@ const LISTED_STEPS_LIMIT: usize = 4;
 pub const UNDER_WAY: &str = "run-under-way";
 
 /// The notes about pending changes. `applied` is the generation on the hosts that store the state and the run lock.
-pub fn owed(applied: u64, state_hosts: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Vec<Note> {
+pub fn pending_changes(applied: u64, state_hosts: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Vec<Note> {
     let run = hosts.values().filter_map(|p| p.begun.as_ref()).max_by_key(|b| b.at_ms);
     let mut notes: Vec<Note> = run.into_iter().filter_map(|run| unfinished_run(run, state_hosts, hosts)).collect();
     // A run in progress sends the new generation to hosts without steps only at its end.
@@ -156,7 +156,7 @@ mod tests {
             format!("{} {}{}", n.code, argument("hosts"), argument("named"))
         };
         let state_hosts = ["a", "b", "c"].map(HostName::from);
-        owed(3, &state_hosts, &hosts.collect()).into_iter().map(shown).collect()
+        pending_changes(3, &state_hosts, &hosts.collect()).into_iter().map(shown).collect()
     }
 
     #[test]

@@ -104,7 +104,7 @@ pub enum ChangeKind {
 
 impl Step {
     /// Whether a certificate is issued for it.
-    pub fn signs(&self) -> bool {
+    pub fn issues_certificate(&self) -> bool {
         self.resources.iter().any(|resource| matches!(resource, Resource::Certificate(_)))
     }
 

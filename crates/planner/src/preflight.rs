@@ -21,15 +21,15 @@ mod vips;
 
 pub use backup::no_backups;
 pub use blocks::unterminated_blocks;
-pub use clocks::{certificate_clock_errors, outvoted};
+pub use clocks::{certificate_clock_errors, operator_clock_errors};
 pub use components::Severity;
 pub use forecast::{after_removal, after_restore, needs_absent_hosts, project_removal};
 pub use image_set::{incompatible_images, select_images};
 pub use image_space::ImageSpace;
 pub use moved::{relocation_queries, relocation_refusals};
-pub use refusals::{applied, refused_on};
-pub use upgrade::{check_plan_upgrades as upgrades, check_upgrade as upgrade, distrusted, outdated};
-pub use versions::{image_refusals, lacking, offered, queries as offer, uninstallable};
+pub use refusals::{applied, host_refusals};
+pub use upgrade::{check_plan_upgrades as upgrades, check_upgrade as upgrade, newer_data_refusal, signer_refusal};
+pub use versions::{first_image_refusal, image_refusals, offered, queries as offer, uninstallable};
 
 use std::collections::BTreeMap;
 
@@ -134,7 +134,7 @@ fn check_components(check: &mut Check<'_>) {
         check.add_for_cluster(severity, note);
     }
     for (host, facts) in check.hosts() {
-        let at = components::At { cluster, host, facts };
+        let at = components::HostFacts { cluster, host, facts };
         for found in components::on(cluster, host).flat_map(|component| component.preflight().host_findings(at)) {
             if found.of_cluster {
                 check.add_once(found.severity, found.note);
@@ -146,14 +146,14 @@ fn check_components(check: &mut Check<'_>) {
 }
 
 /// The hosts of the last applied file whose address no host of this file has.
-pub fn left(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Host> {
+pub fn removed_hosts(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Host> {
     let stays = |host: &Host| cluster.hosts.iter().any(|h| h.address == host.address);
     let hosts = applied(facts.values()).map(|applied| applied.hosts).unwrap_or_default();
     hosts.into_iter().filter(|host| !stays(host)).collect()
 }
 
 /// The hosts that are to join a running cluster, and on which nothing has been deployed yet.
-pub fn newcomers(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<HostName> {
+pub fn undeployed_hosts(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<HostName> {
     let Some(applied) = applied(facts.values()) else { return vec![] };
     let known = |host: &Host| applied.hosts.iter().any(|h| h.name == host.name || h.address == host.address);
     let bare = |host: &&Host| facts.get(&host.name).is_some_and(|f| f.cluster.is_none());
@@ -172,8 +172,8 @@ pub fn refusals(
     check.findings
 }
 
-/// The fact queries that [`taken`] needs. Empty if the file adds no virtual IP and no port.
-pub fn of_new(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<FactQuery>> {
+/// The fact queries that [`address_conflicts`] needs. Empty if the file adds no virtual IP and no port.
+pub fn conflict_queries(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<FactQuery>> {
     let recent_clusters = recent_clusters(facts);
     let Some(applied) = recent_clusters.first() else { return BTreeMap::new() };
     let addresses = !vips::new_addresses(cluster, &recent_clusters).is_empty();
@@ -193,7 +193,7 @@ fn recent_clusters(facts: &BTreeMap<HostName, Facts>) -> Vec<Cluster> {
 }
 
 /// Errors for desired virtual IPs and ports that are already in use.
-pub fn taken(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
+pub fn address_conflicts(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     vips::addresses(&mut check);
     ports::check_new_ports(&mut check);

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use model::{BackupTo, Cluster, Host, HostName, Owner};
+use model::{BackupDestination, Cluster, Host, HostName, Owner};
 use wire::{Facts, Note};
 
 use crate::leave::added;
-use crate::moving::{between, previous_if_unfinished};
+use crate::moving::{overlap_cluster, previous_if_unfinished};
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
 
@@ -25,7 +25,7 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     for (endpoint, vip) in before.vips() {
         let now = after.vips().find(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
         if let Some(to) = now.filter(|now| *now != vip.address) {
-            let overlaps = between(before, after)
+            let overlaps = overlap_cluster(before, after)
                 .is_some_and(|both| both.endpoints.iter().any(|e| e.former && e.name == endpoint.name));
             let overlap = if overlaps || endpoint.ports_by == Owner::Platform { "yes" } else { "no" };
             let note = Note::new(ADDRESS_MOVES).with("endpoint", &endpoint.name).with("overlap", overlap);
@@ -156,8 +156,8 @@ fn singleton_remarks(was: &model::Service, now: &model::Service) -> Vec<Note> {
 /// The host and the directory that backups are kept in.
 fn backup_location(cluster: &Cluster) -> Option<(&HostName, &Path)> {
     match cluster.backup_destination()? {
-        BackupTo::Directory { host, path } => Some((host, path)),
-        BackupTo::S3 { .. } => None,
+        BackupDestination::Directory { host, path } => Some((host, path)),
+        BackupDestination::S3 { .. } => None,
     }
 }
 

@@ -37,7 +37,7 @@ impl ClusterReports<'_> {
             let impaired = self.impaired_hosts();
             impaired.contains(host.as_str()) && !impaired.contains(stopped.as_str())
         };
-        components::of_leaf(component).is_some_and(|it| it.data_unit().is_some())
+        components::by_leaf(component).is_some_and(|it| it.data_unit().is_some())
             && is_member()
             && self.up(component, stopped)
             && only_host_is_impaired()
@@ -103,7 +103,8 @@ impl ClusterReports<'_> {
 
     /// Whether an external dependency works for at least one host that probes it. True if it is not probed.
     pub(crate) fn external_works(&self, what: &str) -> bool {
-        let mut watched = components::watched_outside(self.cluster).into_iter().filter(|(event, _)| event == what);
+        let mut watched =
+            components::monitored_external_dependencies(self.cluster).into_iter().filter(|(event, _)| event == what);
         watched.all(|(_, id)| {
             let hosts = components::by_id(id).map(|c| c.hosts(self.cluster)).unwrap_or_default();
             hosts.iter().any(|h| self.up(id, &h.name))
@@ -113,7 +114,7 @@ impl ClusterReports<'_> {
     /// Whether a component has probes on a host.
     fn has_probes(&self, component: &str, host: &HostName) -> bool {
         let host = self.cluster.host(host);
-        match (components::of_leaf(component), host) {
+        match (components::by_leaf(component), host) {
             (Some(of), Some(host)) => is_probed(of, component, self.cluster, host),
             _ => true,
         }

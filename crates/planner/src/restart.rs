@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use components::{Losses, SERVICE, requirements, service_leaf};
 use model::{HostName, Service};
 use wire::text::printable;
-use wire::{Note, Resource, Touch, UnitEffect};
+use wire::{Note, Resource, UnitEffect, UnitTrigger};
 
 use crate::guard::{self, check_maintenance_reliance};
 use crate::health::{ClusterReports, probes};
@@ -153,10 +153,11 @@ fn outage(seen: ClusterReports<'_>, service: &Service, instance: &Instance) -> O
 fn step(seen: ClusterReports<'_>, service: &Service, unit: &str, host: &HostName) -> Step {
     let running = Resource::Unit { name: unit.to_owned(), enabled: true, active: true };
     let change = PlannedChange { key: running.key(), kind: ChangeKind::Restart, changes: vec![], drift: false };
-    let mut resources = vec![Resource::Touch(Touch { unit: unit.to_owned(), effect: UnitEffect::Restart }), running];
+    let mut resources =
+        vec![Resource::Touch(UnitTrigger { unit: unit.to_owned(), effect: UnitEffect::Restart }), running];
     // An earlier failure may have left a temporary instance on the spare port.
-    if report(seen, service, host).is_some_and(|report| report.readings.contains_key(wire::service::BESIDE)) {
-        let name = wire::service::unit(&wire::service::beside(&service.name));
+    if report(seen, service, host).is_some_and(|report| report.readings.contains_key(wire::service::SPARE_MARKER)) {
+        let name = wire::service::unit(&wire::service::spare_name(&service.name));
         resources.push(Resource::Unit { name, enabled: false, active: false });
     }
     let leaf = service_leaf(&service.name);

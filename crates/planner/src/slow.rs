@@ -11,7 +11,7 @@ use wire::ProbeReport;
 use crate::Step;
 
 /// The longest wait.
-pub const LIMIT: Duration = Duration::from_secs(300);
+pub const MAX_EXTENDED_WAIT: Duration = Duration::from_secs(300);
 /// How long a probe that has passed may then fail.
 const RELAPSE_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a timeout explains other failures, such as those of the election that it has caused.
@@ -62,7 +62,7 @@ impl SlowHosts {
             }
         }
         let (host, at) = self.last_timeout.as_ref()?;
-        (!has_fault && now < LIMIT.min(*at + RECOVERY_PERIOD)).then(|| host.clone())
+        (!has_fault && now < MAX_EXTENDED_WAIT.min(*at + RECOVERY_PERIOD)).then(|| host.clone())
     }
 
     /// Whether a slow host explains a timeout of this round: the probe has passed earlier, or the host was also slow to

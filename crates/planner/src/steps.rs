@@ -115,9 +115,9 @@ fn is_rolling_change(part: &Part, seen: Comparisons<'_>, membership: &Membership
     let descriptor = part.component.descriptor();
     let is_listed = matches!(resource, Resource::File { path, .. } if descriptor.rolling_files.iter().any(|it| path.as_os_str() == *it));
     if !(descriptor.rolls_back || is_listed || matches!(resource, Resource::ServerSettings { .. })) {
-        return of(resource).is_some_and(|difference| resource.rolls(difference));
+        return of(resource).is_some_and(|difference| resource.is_rolling(difference));
     }
-    let touches = resource.touches();
+    let touches = resource.triggers();
     // Settings that prevent a start must not be left on the other hosts until their next reboot. A server that is down
     // gets them immediately, because they may repair it.
     let runs = |unit: &Resource| match of(unit) {
@@ -240,12 +240,12 @@ fn run_step(
             step.limit_s = limit;
         }
     }
-    step.disturbs |= then.iter().any(Resource::disturbs);
+    step.disturbs |= then.iter().any(Resource::is_disruptive);
     step.resources.extend_from_slice(then);
     if step.resources.iter().any(Resource::takes_long) {
         step.limit_s = CONFIGURE_TIMEOUT_S;
     }
-    let kind = |act: &Resource| if act.disturbs() { ChangeKind::Restart } else { ChangeKind::Change };
+    let kind = |act: &Resource| if act.is_disruptive() { ChangeKind::Restart } else { ChangeKind::Change };
     step.changes.extend(then.iter().map(|act| membership_change(act, kind(act))));
     if let Some(host) = cluster.host(&part.host).filter(|_| !then.iter().any(Resource::ends_step)) {
         step.awaits = part.component.monitoring().readiness_probes(cluster, host);
@@ -262,7 +262,7 @@ fn membership_change(act: &Resource, kind: ChangeKind) -> PlannedChange {
 fn triggered_effect<'s>(unit: &str, steps: impl Iterator<Item = &'s Step>) -> Option<UnitEffect> {
     steps
         .flat_map(|step| step.resources.iter().zip(&step.changes))
-        .flat_map(|(resource, change)| resource.touched_by(&change.changes))
+        .flat_map(|(resource, change)| resource.triggered_by(&change.changes))
         .filter(|touch| touch.unit == unit)
         .map(|touch| touch.effect)
         .max()

@@ -13,7 +13,7 @@ use crate::plan::{ChangeKind, Plan, Step};
 type Up<'a> = &'a dyn Fn(&str, &HostName) -> bool;
 
 /// The temporary losses of tolerance during a plan that changes `before` into `after`.
-pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
+pub fn losses_during_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
     let does = |step: &Step, kind| step.changes.iter().any(|change| change.kind == kind);
     let starting: Vec<_> = plan.steps.iter().filter(|step| does(step, ChangeKind::Start)).collect();
     let reached = |_: &str, host: &HostName| !plan.absent.contains_key(host);
@@ -73,7 +73,7 @@ pub fn permanent_losses(before: &Cluster, after: &Cluster) -> Vec<Note> {
 
 /// The temporary losses of tolerance if hosts leave before their successors have all their roles. `both` is the
 /// intermediate cluster in which the successors join first.
-pub fn of_replacement(
+pub fn losses_during_replacement(
     before: &Cluster,
     both: Option<&Cluster>,
     after: &Cluster,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use model::{Cluster, Host};
-use planner::moving::{between, first};
+use planner::moving::{overlap_cluster, overlap_steps};
 use wire::{Facts, Resource};
 
 /// Combinations of gateway roles and endpoint options, with virtual IPs that end in these numbers.
@@ -44,7 +44,7 @@ spec:
 
 fn configuration(cluster: &Cluster, host: &Host) -> String {
     let facts = Facts::default();
-    let resources = components::by_id("vip").unwrap().desired(components::At { cluster, host, facts: &facts });
+    let resources = components::by_id("vip").unwrap().desired(components::HostFacts { cluster, host, facts: &facts });
     let content = resources.into_iter().find_map(|resource| match resource {
         Resource::File { path, content, .. } if path.ends_with("keepalived.conf") => Some(content),
         _ => None,
@@ -70,7 +70,7 @@ fn assert_complete(cluster: &Cluster) {
 
 /// The scripts ask the agents, which must know the endpoint already unless they are updated first.
 fn assert_agents_can_answer(before: &Cluster, transition: &Cluster) {
-    if first(transition).only.contains(&"agent".to_owned()) {
+    if overlap_steps(transition).only.contains(&"agent".to_owned()) {
         return;
     }
     let known = components::by_id("vip").unwrap().monitoring().elections(before);
@@ -88,7 +88,7 @@ fn every_configuration_defines_what_it_references() {
     edited.iter().for_each(assert_complete);
     let mut transitions = 0;
     for before in variants(100, 101) {
-        for transition in edited.iter().filter_map(|after| between(&before, after)) {
+        for transition in edited.iter().filter_map(|after| overlap_cluster(&before, after)) {
             assert_complete(&transition);
             assert_agents_can_answer(&before, &transition);
             transitions += 1;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, Capability, ClusterFacts, Losses, Start};
+use components::{Capability, ClusterFacts, HostFacts, Losses, Start};
 use model::{Cluster, HostName};
 use planner::desired::{Supply, parts, per_host};
 use planner::steps::Comparisons;
@@ -274,7 +274,7 @@ fn the_step_that_downloads_a_release_first_installs_the_trusted_cas() {
 #[test]
 fn an_upstream_etcd_lifts_the_limit_of_the_package() {
     let mut hosts = running("1.30.3");
-    let query = FactQuery::printed(vec!["etcd".into(), "--version".into()]).key();
+    let query = FactQuery::command_output(vec!["etcd".into(), "--version".into()]).key();
     hosts.get_mut(&"node2".into()).unwrap().answers.insert(query, Fact::Printed(Ok("etcd Version: 3.4.23\n".into())));
     assert_eq!(refusal(&format!("1.31.4, {UPSTREAM}"), &hosts), None);
     assert_eq!(refusal("1.31.4, upstream: { etcd: 3.5.10 }", &hosts).as_deref(), Some("kubernetes-etcd-old"));
@@ -301,8 +301,8 @@ fn registries_get_their_transport_and_accounts_stay_out_of_the_plan() {
         panic!("the accounts must be a secret file without its value");
     };
     let filled = pieces.iter().map(|piece| match piece {
-        wire::service::Piece::Text(text) => text.clone(),
-        wire::service::Piece::Secret(_, escape) => escape.of("p\"w\\"),
+        wire::service::SecretPiece::Text(text) => text.clone(),
+        wire::service::SecretPiece::Secret(_, escape) => escape.of("p\"w\\"),
     });
     let accounts: serde_json::Value = serde_json::from_str(&filled.collect::<String>()).unwrap();
     assert_eq!(accounts, serde_json::json!({ "auths": { "a.io": { "username": "me", "password": "p\"w\\" } } }));
@@ -419,7 +419,7 @@ fn a_kubelet_upgrade_on_the_control_plane_counts_as_an_api_server_restart() {
     // With three control plane nodes, etcd's quorum limits the tolerance, with or without one API server.
     let lines = EXAMPLE.lines().filter(|line| !["name: node2,", "name: node3,"].iter().any(|it| line.contains(it)));
     let alone = model::parse(&lines.collect::<Vec<_>>().join("\n")).unwrap();
-    let notes = planner::tolerance::of_plan(&alone, &alone, &rest);
+    let notes = planner::tolerance::losses_during_plan(&alone, &alone, &rest);
     let control = notes.iter().find(|note| note.args["capability"] == "control").unwrap();
     assert_eq!([&control.code, &control.args["hosts"]], ["plan-tolerance-stops", "node1"]);
 }
@@ -464,7 +464,7 @@ fn the_skew_policy_is_checked_before_the_first_step() {
 #[test]
 fn etcd_must_be_new_enough_before_anything_else() {
     let mut hosts = running("1.30.3");
-    let query = FactQuery::printed(vec!["etcd".into(), "--version".into()]).key();
+    let query = FactQuery::command_output(vec!["etcd".into(), "--version".into()]).key();
     for (etcd, refused) in [("3.4.23", Some("kubernetes-etcd-old")), ("3.5.16", None)] {
         hosts
             .get_mut(&"node2".into())
@@ -481,11 +481,11 @@ fn containerd_and_the_kubelet_must_have_a_protocol_in_common() {
         let (cluster, mut facts) = (cluster(version), Facts::default());
         let printed =
             has.map(|has| Fact::Printed(Ok(format!("containerd github.com/containerd/containerd {has} 0f\n"))));
-        let query = FactQuery::printed(vec!["containerd".into(), "--version".into()]);
+        let query = FactQuery::command_output(vec!["containerd".into(), "--version".into()]);
         facts.answers.extend(printed.map(|fact| (query.key(), fact)));
         let offered = Fact::Packages([("containerd".to_owned(), offered.to_owned())].into());
         facts.answers.insert(FactQuery::Offered(vec!["containerd".into()]).key(), offered);
-        let at = At { cluster: &cluster, host: &cluster.hosts[4], facts: &facts };
+        let at = HostFacts { cluster: &cluster, host: &cluster.hosts[4], facts: &facts };
         components::by_id("containerd")
             .unwrap()
             .preflight()
@@ -530,7 +530,7 @@ fn coredns_gets_servers_that_a_pod_can_reach() {
             answers: [("/etc/resolv.conf", host), ("/run/systemd/resolve/resolv.conf", resolved)].map(file).into(),
             ..Facts::default()
         };
-        let desired = components::by_id("kubelet").unwrap().desired(At {
+        let desired = components::by_id("kubelet").unwrap().desired(HostFacts {
             cluster: &cluster,
             host: &cluster.hosts[0],
             facts: &facts,
@@ -602,7 +602,7 @@ fn another_repository_counts_only_once_its_images_are_there() {
     let (moved, mut hosts) = (cluster("1.29.4, imageRepository: new.example.com/k8s"), running("1.29.4"));
     let runtime = components::by_id("containerd").unwrap();
     let configured = |hosts: &Hosts| {
-        let at = At { cluster: &moved, host: &moved.hosts[0], facts: &hosts[&moved.hosts[0].name] };
+        let at = HostFacts { cluster: &moved, host: &moved.hosts[0], facts: &hosts[&moved.hosts[0].name] };
         [format!("{:?}", runtime.desired(at)), runtime.in_use(at.facts).join(" ")]
             .map(|text| text.contains("new.example.com"))
     };
@@ -682,11 +682,11 @@ fn conntrack_comes_from_the_image_and_an_older_image_needs_no_package_source() {
 fn an_image_that_lacks_what_a_node_needs_is_refused() {
     let (plain, own) = (image(&[]), image(&[cluster("1.29.4")]));
     let refused = |version, image: &ImageSet, facts: Facts| {
-        planner::preflight::lacking(&cluster(version), &[("node1".into(), facts)].into(), image)
+        planner::preflight::first_image_refusal(&cluster(version), &[("node1".into(), facts)].into(), image)
             .map(|(_, note)| note.code)
     };
     let has = |version: &str| {
-        let query = FactQuery::printed(vec!["containerd".into(), "--version".into()]);
+        let query = FactQuery::command_output(vec!["containerd".into(), "--version".into()]);
         Facts {
             answers: [(query.key(), Fact::Printed(Ok(format!("containerd containerd.io v{version} 1f"))))].into(),
             ..Facts::default()

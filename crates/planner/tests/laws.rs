@@ -98,7 +98,7 @@ proptest! {
         for part in desired::parts(&world.cluster, &world.facts, None, desired::Supply::Packages) {
             let host = part.host.to_string();
             let changed = part.resources.iter().filter(|r| rest.contains(&(host.clone(), r.key())));
-            units.extend(changed.flat_map(Resource::touches).map(|t| (host.clone(), format!("unit:{}", t.unit))));
+            units.extend(changed.flat_map(Resource::triggers).map(|t| (host.clone(), format!("unit:{}", t.unit))));
         }
         prop_assert_eq!(planned(&plan, true), units);
     }

@@ -520,7 +520,7 @@ fn certificates_are_issued_after_the_clock_is_set() {
     cluster.firewall = model::Firewall::Managed;
     let plan = World::of(cluster.clone(), false).plan();
     assert_eq!(planner::check::check(&plan).len(), 0);
-    let signing: Vec<_> = plan.steps.iter().filter(|step| step.signs()).collect();
+    let signing: Vec<_> = plan.steps.iter().filter(|step| step.issues_certificate()).collect();
     assert!(signing.iter().any(|step| step.component == "etcd"));
     for step in signing {
         assert!(step.needs.contains(&format!("time/{}/run", step.host)), "{}: {:?}", step.id, step.needs);

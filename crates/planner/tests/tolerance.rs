@@ -2,7 +2,7 @@
 
 use crate::common::{World, cluster, pending_effect, stopped};
 use model::{HostName, Preset};
-use planner::tolerance::{of_plan, of_replacement};
+use planner::tolerance::{losses_during_plan, losses_during_replacement};
 
 const MARIADB: &str = "unit:mariadb.service";
 const ETCD: &str = "unit:etcd.service";
@@ -12,7 +12,7 @@ fn restarted(world: World, unit: &str, hosts: &[&str]) -> World {
 }
 
 fn notes(world: &World) -> Vec<String> {
-    of_plan(&world.cluster, &world.cluster, &world.plan()).iter().map(ToString::to_string).collect()
+    losses_during_plan(&world.cluster, &world.cluster, &world.plan()).iter().map(ToString::to_string).collect()
 }
 
 #[test]
@@ -53,7 +53,8 @@ fn a_single_server_is_down_during_its_restart() {
 fn tolerance_drops_if_a_host_leaves_before_its_successor_joins() {
     let (before, leaving) = (cluster(Preset::ThreeNode), HostName::from("node3"));
     let after = model::parse(&model::preset(Preset::ThreeNode).replace("node3", "node4")).unwrap();
-    let notes = |absent: &[&HostName]| of_replacement(&before, None, &after, std::slice::from_ref(&leaving), absent);
+    let notes =
+        |absent: &[&HostName]| losses_during_replacement(&before, None, &after, std::slice::from_ref(&leaving), absent);
     let database = notes(&[]).into_iter().find(|note| note.args["capability"] == "database").unwrap();
     assert_eq!(
         database.to_string(),
@@ -68,7 +69,7 @@ fn tolerance_is_kept_if_the_successor_joins_first() {
     let next = model::edit::with_successor(text, "node3", "node4", "10.88.0.14".parse().unwrap()).unwrap();
     let (_, both) = planner::leave::with_successors(text, &next).unwrap();
     let after = model::parse(&next).unwrap();
-    assert_eq!(of_replacement(&cluster(Preset::ThreeNode), Some(&both), &after, &["node3".into()], &[]), []);
+    assert_eq!(losses_during_replacement(&cluster(Preset::ThreeNode), Some(&both), &after, &["node3".into()], &[]), []);
 }
 
 #[test]

@@ -56,7 +56,7 @@ pub(super) fn serves(catalog: Catalog, endpoint: &Endpoint, host: &Host) -> bool
         EndpointKind::Vip(vip) => vip.candidates.contains(&host.name),
         EndpointKind::Host { host: only } => *only == host.name,
         EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
-            host.roles.contains(match catalog.behind(endpoint) {
+            host.roles.contains(match catalog.endpoint_capability(endpoint) {
                 Capability::Control => &Role::Control,
                 Capability::Artifacts => &Role::Bootstrap,
                 _ => &Role::Gateway,

@@ -98,7 +98,7 @@ impl Preflight for Platform {
         preflight::queries(cluster)
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         preflight::findings(self.0, at)
     }
 
@@ -154,7 +154,7 @@ impl Preflight for Compute {
         preflight::queries(cluster)
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         if at.host.roles.contains(&Role::Control) { vec![] } else { preflight::findings(self.0, at) }
     }
 }

@@ -74,7 +74,7 @@ impl FailureModel for Listeners {
         let rule = |endpoint: &Endpoint| {
             let up: Vec<_> =
                 cluster.hosts.iter().filter(|h| serves(self.0, endpoint, h)).map(|h| Rule::up(ID, &h.name)).collect();
-            (!up.is_empty()).then(|| (self.0.behind(endpoint), Rule::Any(up)))
+            (!up.is_empty()).then(|| (self.0.endpoint_capability(endpoint), Rule::Any(up)))
         };
         cluster.left_to_platform().filter(|e| !moved(e)).filter_map(rule).collect()
     }

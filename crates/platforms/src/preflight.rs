@@ -9,7 +9,7 @@ use wire::{FactQuery, Note};
 use super::installer::platform;
 use super::ports::{KUBELET, RAINBOND, port_conflicts, ports, shared_ports};
 use super::{prerequisites, registry, versions};
-use crate::component::{At, Finding, Severity};
+use crate::component::{Finding, HostFacts, Severity};
 use crate::shared::Catalog;
 use crate::shared::forwarding::{finding as forwarding_override, sysctl_conf};
 
@@ -37,7 +37,7 @@ pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
     kubernetes.into_iter().flatten().chain(prerequisites::queries(platform)).chain(registry::query(cluster)).collect()
 }
 
-pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
+pub fn findings(catalog: Catalog, at: HostFacts<'_>) -> Vec<Finding> {
     let mut notes = Vec::new();
     // The first line is the heading.
     if matches!(at.fact(&swaps()), Some(Some(text)) if text.lines().count() > 1) {
@@ -75,7 +75,7 @@ pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
 
 /// Reports other processes on the platform's ports. If the platform's kubelet or gateway is running, the ports are its
 /// own. With Rancher, so are Docker's.
-fn ports_in_use(catalog: Catalog, at: At<'_>) -> Vec<Note> {
+fn ports_in_use(catalog: Catalog, at: HostFacts<'_>) -> Vec<Note> {
     let listening = &at.facts.listening;
     let kubelet =
         listening.iter().any(|l| l.port == KUBELET && (l.process == "kubelet" || l.process.starts_with("k3s")));
@@ -121,7 +121,7 @@ mod tests {
             };
             let answers = answer.into_iter().map(|(query, fact)| (query.key(), fact)).collect();
             let facts = Facts { answers, listening: listening.iter().map(listens).collect(), ..Facts::default() };
-            let found = findings(CATALOG, At { cluster: &cluster, host: &cluster.hosts[1], facts: &facts });
+            let found = findings(CATALOG, HostFacts { cluster: &cluster, host: &cluster.hosts[1], facts: &facts });
             found.into_iter().map(|finding| finding.note.code).collect::<Vec<_>>().join(" ")
         };
         let file = |query: Query<_>, text: &str| Some((query.into(), Fact::File(Some(text.to_owned()))));

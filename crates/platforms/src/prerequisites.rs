@@ -9,7 +9,7 @@ use wire::{FactQuery, Note};
 
 use super::cloudpods::{needs_cgroup_v1, newest_debian};
 use super::installer::{is_node, platform};
-use crate::component::At;
+use crate::component::HostFacts;
 
 /// The minimum size of a manager's root filesystem for grctl.
 const GRCTL_ROOT_GIB: u64 = 30;
@@ -53,23 +53,23 @@ fn count_cpus(list: &str) -> Option<u32> {
     list.trim().split(',').map(of_range).sum()
 }
 
-fn text<'a>(at: At<'a>, query: &Query<Option<String>>) -> Option<&'a str> {
+fn text<'a>(at: HostFacts<'a>, query: &Query<Option<String>>) -> Option<&'a str> {
     at.fact(query)?.as_ref()?.split_whitespace().last()
 }
 
 /// Reports a host that has too few CPUs or too little memory.
-fn undersized(at: At<'_>, code: &str, wanted: u32, wanted_mib: u64) -> Option<Note> {
+fn undersized(at: HostFacts<'_>, code: &str, wanted: u32, wanted_mib: u64) -> Option<Note> {
     let (processors, mib) = (text(at, &processors()).and_then(count_cpus).unwrap_or(wanted), at.facts.memory_mib);
     let note = || Note::new(code).with("processors", processors).with("mib", mib).with("wanted", wanted_mib);
     (processors < wanted || mib < wanted_mib).then(note)
 }
 
 /// The Debian version; `None` on other systems.
-fn debian(at: At<'_>) -> Option<u32> {
+fn debian(at: HostFacts<'_>) -> Option<u32> {
     at.facts.os_version.parse().ok().filter(|_| at.facts.os == "debian")
 }
 
-pub(super) fn unmet_prerequisites(at: At<'_>) -> Vec<Note> {
+pub(super) fn unmet_prerequisites(at: HostFacts<'_>) -> Vec<Note> {
     let Some(platform) = platform(at.cluster).filter(|_| is_node(at.cluster, at.host)) else { return vec![] };
     let control = at.host.roles.contains(&Role::Control);
     let found = match platform.kind {
@@ -86,7 +86,7 @@ pub(super) fn unmet_prerequisites(at: At<'_>) -> Vec<Note> {
     found.into_iter().flatten().collect()
 }
 
-fn unmet_for_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 6] {
+fn unmet_for_ocboot(at: HostFacts<'_>, platform: Platform) -> [Option<Note>; 6] {
     let name = at.facts.hostname.to_lowercase();
     let unnamed = name.starts_with("localhost") || name.starts_with(|c: char| c.is_ascii_digit());
     let rename = format!("hostnamectl set-hostname {}", at.host.name);
@@ -111,7 +111,7 @@ fn unmet_for_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 6] {
 }
 
 /// ocboot would edit GRUB and then stop or reboot the hosts, without regard for the quorums of the database and etcd.
-fn reboot_by_ocboot(at: At<'_>, platform: Platform) -> Option<Note> {
+fn reboot_by_ocboot(at: HostFacts<'_>, platform: Platform) -> Option<Note> {
     let booted_with = at.fact(&command_line())?.as_ref()?;
     let affected = needs_cgroup_v1(platform) && ["debian", "ubuntu"].contains(&at.facts.os.as_str());
     (affected && !booted_with.contains(CGROUP_V1)).then(|| {
@@ -122,7 +122,7 @@ fn reboot_by_ocboot(at: At<'_>, platform: Platform) -> Option<Note> {
     })
 }
 
-fn unmet_for_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
+fn unmet_for_grctl(at: HostFacts<'_>, control: bool) -> [Option<Note>; 5] {
     let first = at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name);
     let known = ["debian", "ubuntu", "centos", "rhel"].contains(&at.facts.os.as_str());
     let root = at.fact(&root_size()).and_then(|printed| printed.as_ref().ok()?.split_whitespace().last());
@@ -187,8 +187,11 @@ mod tests {
         answer(&mut facts, processors(), "0-1,4,6\n");
         answer(&mut facts, root_size(), "1G-blocks\n 30\n");
         wrong(&mut facts);
-        let notes =
-            unmet_prerequisites(At { cluster: &cluster, host: cluster.with_role(Role::Control)[0], facts: &facts });
+        let notes = unmet_prerequisites(HostFacts {
+            cluster: &cluster,
+            host: cluster.with_role(Role::Control)[0],
+            facts: &facts,
+        });
         notes
             .into_iter()
             .chain(unmet_in_file(&cluster))

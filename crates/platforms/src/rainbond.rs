@@ -38,13 +38,13 @@ fn external_export(site: Site<'_>) -> Result<Export, Note> {
         return Err(Note::new("handover-needs-storage"));
     };
     let guides = || Export { server: address.clone(), path: "/".to_owned(), version: "3".to_owned(), options: vec![] };
-    Ok(nfs::of(site.cluster).unwrap_or_else(guides))
+    Ok(nfs::mounted_export(site.cluster).unwrap_or_else(guides))
 }
 
 /// Whether the export's path in the steps is `known` from the cluster file, or `guessed` from the guide.
 fn export_path_origin(site: Site<'_>) -> &'static str {
     let external = matches!(site.cluster.storage, Some(Storage::External { .. }));
-    if external && nfs::of(site.cluster).is_none() { "guessed" } else { "known" }
+    if external && nfs::mounted_export(site.cluster).is_none() { "guessed" } else { "known" }
 }
 
 fn mount_options(export: &Export) -> String {

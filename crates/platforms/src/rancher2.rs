@@ -72,7 +72,7 @@ pub(super) fn files(site: Site<'_>) -> Result<[Secret; 2], Note> {
     // Before 2.12.3, the chart does not apply `systemDefaultRegistry` to Rancher's own image.
     let needs_image = (platform.version, platform.patch.unwrap_or(u32::MAX)) < (Some((2, 12)), 3);
     let addresses: Vec<_> = if uses_host_addresses(cluster) {
-        cluster.masters().iter().map(|host| yaml_string(host.address)).collect()
+        cluster.control_plane_nodes().iter().map(|host| yaml_string(host.address)).collect()
     } else {
         vec![yaml_string(site.address(endpoint))]
     };

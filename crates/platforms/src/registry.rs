@@ -4,7 +4,7 @@ use model::{Capability, Cluster, PlatformKind, Service, ServicePlace};
 use wire::query::{self, Page, Query};
 use wire::{FactQuery, Note};
 
-use crate::component::At;
+use crate::component::HostFacts;
 
 /// The service that represents the registry, and its address.
 pub(super) fn registry_service(cluster: &Cluster) -> Option<(&Service, &String)> {
@@ -33,7 +33,7 @@ pub fn query(cluster: &Cluster) -> Option<FactQuery> {
     page(cluster).map(|(_, query)| query.into())
 }
 
-pub(super) fn problem(at: At<'_>) -> Option<Note> {
+pub(super) fn problem(at: HostFacts<'_>) -> Option<Note> {
     let (url, query) = page(at.cluster)?;
     let note = match at.fact(&query)? {
         // 401 only asks for credentials, which Rainbond has.

@@ -6,7 +6,7 @@ use model::{Cluster, DatabaseMode, Endpoint, Host, HostName};
 use secret::Secret;
 use wire::{Facts, Note};
 
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::addresses;
 
 /// The SSH key with which installers log in to the other hosts.
@@ -40,8 +40,8 @@ pub(super) struct Login<'a> {
 }
 
 impl<'a> Site<'a> {
-    pub(super) fn at(self, host: &'a Host) -> Option<At<'a>> {
-        Some(At { cluster: self.cluster, host, facts: self.facts.get(&host.name)? })
+    pub(super) fn at(self, host: &'a Host) -> Option<HostFacts<'a>> {
+        Some(HostFacts { cluster: self.cluster, host, facts: self.facts.get(&host.name)? })
     }
 
     /// The address or name at which clients reach an endpoint.

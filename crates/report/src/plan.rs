@@ -5,7 +5,7 @@ use model::HostName;
 use planner::{ChangeKind, Plan, PlannedChange, Step};
 use wire::encryption::KEYRING;
 use wire::kubernetes::PKI;
-use wire::service::Piece;
+use wire::service::SecretPiece;
 use wire::{Change, Resource};
 
 use crate::{Line, Tone};
@@ -75,7 +75,7 @@ pub fn verb(change: &PlannedChange, texts: &Texts) -> String {
 }
 
 /// Whether the change reverts an edit that was made on the host.
-pub fn drifted(change: &PlannedChange) -> bool {
+pub fn reverts_drift(change: &PlannedChange) -> bool {
     change.drift && change.kind == ChangeKind::Change
 }
 
@@ -105,9 +105,9 @@ pub fn explain(change: &PlannedChange, aspect: &Change, texts: &Texts) -> Option
 /// The text of a file for which the host reported no diff. Secrets appear by name. The current text of a file that may
 /// hold secrets never leaves its host.
 pub fn new_content(step: &Step, change: &PlannedChange) -> Option<String> {
-    let masked = |piece: &Piece| match piece {
-        Piece::Text(text) => text.clone(),
-        Piece::Secret(name, _) => format!("<secret {name}>"),
+    let masked = |piece: &SecretPiece| match piece {
+        SecretPiece::Text(text) => text.clone(),
+        SecretPiece::Secret(name, _) => format!("<secret {name}>"),
     };
     match step.resources.iter().find(|resource| resource.key() == change.key)? {
         Resource::File { content, .. } | Resource::ServerSettings { content, .. } | Resource::Block { content, .. } => {

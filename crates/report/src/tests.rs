@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::{Capability, Losses};
 use drill::{
-    CapabilityObservation, DataObservation, Expected, HolderObservation, Holders, InjectionMethod, NotTested,
-    Observation, Observed, Outcome, Prediction, Promise, Reads, Report, Settings, Span, Strike, Timeline, Trial,
-    TrialReport,
+    CapabilityObservation, CapabilityPrediction, DataObservation, Expected, HolderObservation, Holders, HostFault,
+    InjectionMethod, NotTested, Observation, Observed, Outcome, Prediction, Reads, Report, Settings, Span, Timeline,
+    Trial, TrialReport,
 };
 use messages::Texts;
 use model::{Cluster, HostName};
@@ -78,8 +78,10 @@ fn survive_page(cluster: &Cluster, without: &[HostName], language: &str) -> Stri
 
 /// A trial that kills a host. With `wrong`, the database does not recover and loses writes.
 fn trial(round: usize, host: &str, wrong: bool) -> TrialReport {
-    let promise =
-        |capability, serves| Promise { capability, expected: if serves { Expected::Serves } else { Expected::Lost } };
+    let promise = |capability, serves| CapabilityPrediction {
+        capability,
+        expected: if serves { Expected::Serves } else { Expected::Lost },
+    };
     let seen = |capability, observed, gap: Option<f64>| CapabilityObservation {
         capability,
         observed,
@@ -122,7 +124,7 @@ fn trial(round: usize, host: &str, wrong: bool) -> TrialReport {
         serve_if_standby: vec![],
         trial: Trial {
             name: format!("kill host {host}"),
-            strikes: vec![Strike { host: host.into(), how: InjectionMethod::Kill }],
+            faults: vec![HostFault { host: host.into(), how: InjectionMethod::Kill }],
             losses: vec![Loss::Host(host.into())],
             partition: None,
         },
@@ -158,7 +160,13 @@ fn report(trials: Vec<TrialReport>) -> Report {
         cluster: "demo".to_owned(),
         program: "0.1.0".to_owned(),
         started: "2026-11-20T14:00:00Z".to_owned(),
-        settings: Settings { rounds: 1, hold_ms: 20_000, judged_ms: 5000, patience_ms: 120_000, undo_after_ms: 90_000 },
+        settings: Settings {
+            rounds: 1,
+            hold_ms: 20_000,
+            window_ms: 5000,
+            recovery_timeout_ms: 120_000,
+            undo_after_ms: 90_000,
+        },
         versions: ["node1", "node2", "node3"]
             .map(|h| (h.to_owned(), vec!["Debian 12".to_owned(), "Linux 6.1".to_owned(), "MariaDB 10.11.6".to_owned()]))
             .into(),

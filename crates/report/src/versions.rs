@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, ClusterFacts, Severity, Start, kubernetes};
+use components::{ClusterFacts, HostFacts, Severity, Start, kubernetes};
 use model::{Cluster, HostName};
 use wire::{Fact, FactQuery, Facts, Note};
 
@@ -15,7 +15,7 @@ const VERSION_CONFLICT_CODES: [&str; 3] =
 
 /// Each conflict once, with the first host that it affects. `apply` refuses those of [`Severity::Error`].
 pub fn conflicts(cluster: &Cluster) -> Vec<(Severity, &HostName, Note)> {
-    let Some(host) = cluster.masters().into_iter().next() else { return vec![] };
+    let Some(host) = cluster.control_plane_nodes().into_iter().next() else { return vec![] };
     let answers = [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::default()))].into();
     let facts = BTreeMap::from([(host.name.clone(), Facts { answers, ..Facts::default() })]);
     let mut found = Vec::new();
@@ -27,7 +27,7 @@ pub fn conflicts(cluster: &Cluster) -> Vec<(Severity, &HostName, Note)> {
     }
     let empty = Facts::default();
     for component in kubernetes::COMPONENTS.into_iter().filter_map(components::by_id) {
-        let findings = component.preflight().host_findings(At { cluster, host, facts: &empty });
+        let findings = component.preflight().host_findings(HostFacts { cluster, host, facts: &empty });
         found.extend(findings.into_iter().map(|finding| (finding.severity, &host.name, finding.note)));
     }
     found.retain(|(_, _, note)| VERSION_CONFLICT_CODES.contains(&note.code.as_str()));

@@ -7,12 +7,12 @@ use messages::Texts;
 use model::Cluster;
 
 /// How many warnings or problems of one kind are shown.
-pub const FEW: usize = 5;
+pub const MAX_PER_KIND: usize = 5;
 /// How many items [`listed`] names.
 const MAX_LISTED: usize = 10;
 
 /// Likely mistakes in a valid file.
-pub fn of_file(cluster: &Cluster, texts: &Texts) -> Vec<String> {
+pub fn file_warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     let mut warnings = Vec::new();
     let mut respelled: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
     for r in &cluster.respelled {
@@ -20,12 +20,12 @@ pub fn of_file(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     }
     if !respelled.is_empty() {
         let mut warning = texts.plain("failure-domains-respelled");
-        for ((written, taken), hosts) in respelled.iter().take(FEW) {
+        for ((written, taken), hosts) in respelled.iter().take(MAX_PER_KIND) {
             let hosts = listed(hosts.iter().map(|host| (*host).to_owned()));
             let arguments = [("written", (*written).to_owned()), ("taken", (*taken).to_owned()), ("hosts", hosts)];
             warning += &format!("\n    {}", texts.get("failure-domain-respelled", &arguments));
         }
-        if let Some(count) = respelled.len().checked_sub(FEW).filter(|more| *more > 0) {
+        if let Some(count) = respelled.len().checked_sub(MAX_PER_KIND).filter(|more| *more > 0) {
             let arguments = [("count", count.to_string())];
             warning += &format!("\n    {}", texts.get("failure-domains-respelled-more", &arguments));
         }
@@ -33,7 +33,7 @@ pub fn of_file(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     }
     warnings
         .extend(cluster.kubernetes_lacks.iter().map(|why| texts.get("note-kubernetes-lacks", &[("why", why.clone())])));
-    warnings.extend(doubts(&cluster.doubts, texts));
+    warnings.extend(doubts(&cluster.warnings, texts));
     let apart = cluster.disjoint_domain_kinds();
     if !apart.is_empty() {
         let kinds = listed(apart.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
@@ -43,20 +43,20 @@ pub fn of_file(cluster: &Cluster, texts: &Texts) -> Vec<String> {
 }
 
 /// The first few warnings of each kind, and the number of the others.
-pub fn doubts(doubts: &[model::Doubt], texts: &Texts) -> Vec<String> {
+pub fn doubts(doubts: &[model::FileWarning], texts: &Texts) -> Vec<String> {
     let (mut warnings, mut counts) = (Vec::new(), BTreeMap::<String, usize>::new());
     for doubt in doubts {
         let (id, arguments) = match doubt {
-            model::Doubt::EmptyTls(endpoint) => ("tls-empty".to_owned(), vec![("endpoint", endpoint.clone())]),
-            model::Doubt::NoAddress(name) => ("no-address".to_owned(), vec![("name", name.clone())]),
-            model::Doubt::NoValue(key, line) => {
+            model::FileWarning::EmptyTls(endpoint) => ("tls-empty".to_owned(), vec![("endpoint", endpoint.clone())]),
+            model::FileWarning::NoAddress(name) => ("no-address".to_owned(), vec![("name", name.clone())]),
+            model::FileWarning::NoValue(key, line) => {
                 ("no-value".to_owned(), vec![("key", key.clone()), ("line", line.to_string())])
             }
-            model::Doubt::Misread { kind, args } => (format!("misread-{kind}"), args.clone()),
+            model::FileWarning::Misread { kind, args } => (format!("misread-{kind}"), args.clone()),
         };
         let count = counts.entry(id.clone()).or_default();
         *count += 1;
-        warnings.extend((*count <= FEW).then(|| texts.get(&id, &arguments)));
+        warnings.extend((*count <= MAX_PER_KIND).then(|| texts.get(&id, &arguments)));
     }
     let more = doubts.len() - warnings.len();
     warnings.extend((more > 0).then(|| texts.get("doubts-more", &[("count", more.to_string())])));
@@ -64,7 +64,7 @@ pub fn doubts(doubts: &[model::Doubt], texts: &Texts) -> Vec<String> {
 }
 
 /// What the components' preflight finds without hosts.
-pub fn of_components(cluster: &Cluster, texts: &Texts) -> Vec<String> {
+pub fn component_warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     let found = components::all().iter().flat_map(|component| component.preflight().file_findings(cluster));
     let warnings = found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note));
     let conflicts = crate::versions::conflicts(cluster).into_iter().map(|(severity, host, note)| {

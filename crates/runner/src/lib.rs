@@ -16,10 +16,10 @@ pub mod unique;
 
 pub use connection::fleet::Fleet;
 pub use event::{Event, StepOutcome};
-pub use execution::admission::keeps_out;
+pub use execution::admission::new_host_errors;
 pub use execution::apply::{ApplyOptions, Report};
-pub use execution::commit::{base_generation, based_on, remember_if_current};
-pub use observe::facts::{FACTS_LIMIT, FleetFacts};
+pub use execution::commit::{base_generation, resolve_base, save_base_if_current};
+pub use observe::facts::{FACTS_TIMEOUT, FleetFacts};
 pub use state::maintenance_list::remarks as maintenance_remarks;
 
 /// Why a run could not start, or failed as a whole. The outcomes of individual steps are in the [`Report`].

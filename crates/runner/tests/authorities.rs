@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 
 use components::authorities::expose;
-use components::kubernetes::authorities::replace::under_way;
+use components::kubernetes::authorities::replace::in_rotation;
 use components::kubernetes::authorities::{Authorities, authority, complete, former_marks};
 use components::kubernetes::encryption::keyring;
-use pki::kubernetes::{Holder, issue, public_half, valid_until};
-use runner::credentials::rotation::{Renew, incomplete_key_rotation, renew};
+use pki::kubernetes::{Subject, issue, public_key, valid_until};
+use runner::credentials::rotation::{Rotation, incomplete_key_rotation, rotate};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::encryption::{KEYRING, Keyring};
@@ -16,13 +16,14 @@ use wire::kubernetes::{AUTHORITIES, CA, CLIENT_CA, ETCD_CA, SIGNING, WITH_SNAPSH
 use wire::state::ClusterSecrets;
 
 fn accepts(stem: &str, by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
-    let holder = Holder::client("somebody", None);
+    let holder = Subject::client("somebody", None);
     let issued = issue(&authority(of, stem).unwrap(), holder, None, OffsetDateTime::now_utc()).unwrap();
-    pki::each(&authority(by, stem).unwrap().certificate).any(|one| valid_until(&issued.chain, one).is_some())
+    pki::split_certificates(&authority(by, stem).unwrap().certificate)
+        .any(|one| valid_until(&issued.chain, one).is_some())
 }
 
 fn takes_tokens(by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
-    let public = public_half(&of.passwords[&secret(SIGNING[0])]).unwrap();
+    let public = public_key(&of.passwords[&secret(SIGNING[0])]).unwrap();
     by.passwords[&secret(SIGNING[1])].expose().contains(&public)
 }
 
@@ -36,13 +37,13 @@ fn a_rotation_distrusts_exposed_cas_without_breaking_trust_between_phases() {
         expose(&mut secrets, |own| (own.known_to)(&cluster, &[host.into()]));
         for step in 1..=3 {
             let before = secrets.clone();
-            renew(&cluster, &mut secrets, &Renew::Authorities { outside: true, of_engines: false }, |_| None, now)
+            rotate(&cluster, &mut secrets, &Rotation::Authorities { outside: true, of_engines: false }, |_| None, now)
                 .unwrap();
             complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
             let both_ways = |stem| accepts(stem, &before, &secrets) && accepts(stem, &secrets, &before);
             assert!(AUTHORITIES.into_iter().all(both_ways), "{host}, step {step}");
             assert!(takes_tokens(&before, &secrets) && takes_tokens(&secrets, &before), "{host}, step {step}");
-            assert_eq!(under_way(&secrets), if step < 3 { gone } else { &[] });
+            assert_eq!(in_rotation(&secrets), if step < 3 { gone } else { &[] });
             let with_snapshot = Authorities::of(&secrets).unwrap();
             assert_eq!(Authorities::read(&with_snapshot.text()), Some(with_snapshot));
         }
@@ -61,13 +62,13 @@ fn encryption_keys_are_retired_only_for_the_current_one_and_return_with_a_snapsh
     let mut secrets = runner::credentials::secrets::generate(&cluster, now).unwrap().0;
     complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
     let first = keyring(&secrets);
-    renew(&cluster, &mut secrets, &Renew::EncryptionKey, |_| None, now).unwrap();
+    rotate(&cluster, &mut secrets, &Rotation::EncryptionKey, |_| None, now).unwrap();
     assert!(incomplete_key_rotation(&cluster, &secrets).is_some());
     let both = keyring(&secrets);
     assert!(both.names().len() == 2 && both.current() != first.current());
     let mut retire = |keys: &Keyring| {
         let in_use = keys.current().unwrap().to_owned();
-        renew(&cluster, &mut secrets, &Renew::RetireEncryptionKeys { in_use }, |_| None, now).is_ok()
+        rotate(&cluster, &mut secrets, &Rotation::RetireEncryptionKeys { in_use }, |_| None, now).is_ok()
     };
     assert!(!retire(&first) && retire(&both));
     assert_eq!(keyring(&secrets).names(), &both.names() - &first.names());

@@ -27,7 +27,7 @@ const PUBLIC_KEY: u8 = 6;
 const USER_ID: u8 = 13;
 
 /// The signer string of this key, as used in cluster files.
-pub fn of(key: &Ed25519KeyPair) -> String {
+pub fn signer_string(key: &Ed25519KeyPair) -> String {
     let public = key.public_key().as_ref();
     STANDARD
         .encode([public, key.sign(&hash(public, USER_CERTIFICATION, &certification_data(public))).as_ref()].concat())
@@ -153,9 +153,13 @@ mod tests {
     fn an_index_verifies_only_with_its_signer() {
         let [key, other] = [1, 2].map(|seed| Ed25519KeyPair::from_seed_unchecked(&[seed; 32]).unwrap());
         let signature = sign_index(&key, b"{}");
-        assert!(has_signed(&of(&key), b"{}", &signature));
-        assert!(!has_signed(&of(&key), b"{ }", &signature) && !has_signed(&of(&other), b"{}", &signature));
-        let mixed = [parse_signer(&of(&key)).unwrap().0, parse_signer(&of(&other)).unwrap().1].concat();
+        assert!(has_signed(&signer_string(&key), b"{}", &signature));
+        assert!(
+            !has_signed(&signer_string(&key), b"{ }", &signature)
+                && !has_signed(&signer_string(&other), b"{}", &signature)
+        );
+        let mixed =
+            [parse_signer(&signer_string(&key)).unwrap().0, parse_signer(&signer_string(&other)).unwrap().1].concat();
         assert!(!has_signed(&STANDARD.encode(mixed), b"{}", &signature), "apt would refuse that key");
         assert!(!has_signed("", b"{}", &signature) && keyring("abc").is_none());
     }

@@ -12,7 +12,7 @@ use secret::Secret;
 use wire::Note;
 
 use crate::agent::{AgentSigner, PendingSignatures};
-use crate::error::{Error, Tried, external_note};
+use crate::error::{Error, TriedCredentials, external_note};
 use crate::keys::{Identity, Key};
 use crate::target::{Auth, Target};
 use crate::verifier::Verifier;
@@ -30,7 +30,7 @@ pub(crate) async fn log_in(
             let result = offer_keys(handle, target, keys, pending).await?;
             let mut names: Vec<_> = keys.iter().map(|key| key.name.clone()).collect();
             names.dedup();
-            (result, Tried::Keys(names))
+            (result, TriedCredentials::Keys(names))
         }
         Auth::Password(password) => {
             let result = handle.authenticate_password(&target.user, password.expose()).await.map_err(lost)?;
@@ -42,7 +42,7 @@ pub(crate) async fn log_in(
                 }
                 other => other,
             };
-            (result, Tried::Password)
+            (result, TriedCredentials::Password)
         }
         Auth::Unavailable(error) => return Err(Error::clone(error)),
     };

@@ -64,8 +64,8 @@ pub enum Error {
     AuthRefused {
         host: String,
         user: String,
-        /// The keys that were offered, or [`Tried::Password`].
-        tried: Tried,
+        /// The keys that were offered, or [`TriedCredentials::Password`].
+        tried: TriedCredentials,
         /// The authentication methods that the server would accept instead.
         methods_left: Vec<String>,
         /// The server accepted what was tried but wants a second factor as well.
@@ -149,7 +149,7 @@ pub enum Error {
 
 /// The credentials of a failed login.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Tried {
+pub enum TriedCredentials {
     Password,
     /// The names of the keys.
     Keys(Vec<String>),
@@ -174,7 +174,7 @@ pub enum Phase {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum KeyFileReason {
     /// The file is a public key, and the private key is neither in the agent nor next to it.
-    PublicKey(Without),
+    PublicKey(AgentStatus),
     /// There is no such file.
     Missing,
     /// The same for an `IdentityFile` of the operator's SSH configuration.
@@ -195,7 +195,7 @@ pub enum KeyFileReason {
 
 /// Why ssh-agent cannot supply a private key.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Without {
+pub enum AgentStatus {
     /// `SSH_AUTH_SOCK` is not set.
     Agent,
     /// The agent does not respond.
@@ -305,8 +305,8 @@ impl Error {
             }
             Self::AuthRefused { user, tried, methods_left, partial, .. } => {
                 let (with, keys) = match tried {
-                    Tried::Password => ("password", String::new()),
-                    Tried::Keys(names) => (if names.len() == 1 { "key" } else { "keys" }, names.join(", ")),
+                    TriedCredentials::Password => ("password", String::new()),
+                    TriedCredentials::Keys(names) => (if names.len() == 1 { "key" } else { "keys" }, names.join(", ")),
                 };
                 let left = match (methods_left.is_empty(), partial) {
                     (true, _) => "none",
@@ -375,9 +375,9 @@ impl KeyFileReason {
         match self {
             Self::PublicKey(without) => {
                 let (agent, error) = match without {
-                    Without::Agent => ("none", ""),
-                    Without::Answer(error) => ("silent", error.as_str()),
-                    Without::Key => ("lacks", ""),
+                    AgentStatus::Agent => ("none", ""),
+                    AgentStatus::Answer(error) => ("silent", error.as_str()),
+                    AgentStatus::Key => ("lacks", ""),
                 };
                 Note::new("ssh-key-public").with("agent", agent).with("error", error)
             }

@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use russh::keys::{self, Certificate, PrivateKey, PublicKey, decode_secret_key};
 use secret::Secret;
 
-use crate::error::{KeyFileReason, Without};
+use crate::error::{AgentStatus, KeyFileReason};
 
 #[derive(Debug)]
 pub(crate) enum KeyFileContent {
@@ -65,7 +65,8 @@ fn decode(text: &str) -> Result<KeyFileContent, KeyFileReason> {
     };
     let private = text.contains("PRIVATE KEY-----") || text.starts_with("PuTTY-User-Key-File-");
     if !private {
-        let damaged = if looks_public(&text) { KeyFileReason::PublicKey(Without::Key) } else { KeyFileReason::NotAKey };
+        let damaged =
+            if looks_public(&text) { KeyFileReason::PublicKey(AgentStatus::Key) } else { KeyFileReason::NotAKey };
         return public(&text).map(KeyFileContent::Public).ok_or(damaged);
     }
     if text.contains("Proc-Type: 4,ENCRYPTED")
@@ -113,8 +114,11 @@ mod tests {
     #[rstest]
     #[case::empty("", KeyFileReason::NotAKey)]
     #[case::other("hello\n", KeyFileReason::NotAKey)]
-    #[case::cut("ssh-ed25519 AAAAC3Nza me\n", KeyFileReason::PublicKey(Without::Key))]
-    #[case::pem("-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n", KeyFileReason::PublicKey(Without::Key))]
+    #[case::cut("ssh-ed25519 AAAAC3Nza me\n", KeyFileReason::PublicKey(AgentStatus::Key))]
+    #[case::pem(
+        "-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n",
+        KeyFileReason::PublicKey(AgentStatus::Key)
+    )]
     #[case::certificate("-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n", KeyFileReason::NotAKey)]
     #[case::old(
         "-----BEGIN EC PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\nAAAA\n-----END EC PRIVATE KEY-----\n",

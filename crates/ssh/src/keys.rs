@@ -12,7 +12,7 @@ use wire::Note;
 
 use crate::agent::Agent;
 use crate::config::KeyRequest;
-use crate::error::{Error, KeyFileReason, Without};
+use crate::error::{AgentStatus, Error, KeyFileReason};
 use crate::keyfile::{self, KeyFileContent};
 
 /// Supplies a key file's passphrase, given the number of failed attempts. `None` gives up.
@@ -54,7 +54,7 @@ impl Keys {
     }
 
     /// Only the key of this file, which may be the public key of a key in the agent.
-    pub fn named(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
+    pub fn load_file(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
         if let Some(opened) = self.opened.get(path) {
             return Ok(opened.clone());
         }
@@ -70,16 +70,20 @@ impl Keys {
         }
         let request =
             KeyRequest { opened: Vec::new(), files: vec![path.to_owned()], with_agent: true, may_prompt: true };
-        let keys = self.any_of(request, passphrase);
+        let keys = self.load_usable(request, passphrase);
         self.default_identities = Some(keys.clone());
         keys
     }
 
     /// Each usable key once. An unusable file is an error only if no key remains.
-    pub fn any_of(&mut self, request: KeyRequest, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
+    pub fn load_usable(
+        &mut self,
+        request: KeyRequest,
+        passphrase: &mut Passphrase<'_>,
+    ) -> Result<Vec<Identity>, Error> {
         let (mut keys, mut errors) = (request.opened, Vec::new());
         for path in &request.files {
-            match self.named(path, passphrase) {
+            match self.load_file(path, passphrase) {
                 Ok(opened) => add_new(&mut keys, opened),
                 Err(error) => {
                     tracing::debug!(%error, "the key is not offered");
@@ -155,11 +159,11 @@ impl Keys {
     }
 
     /// Why the agent cannot supply the private key.
-    fn agent_status(&self) -> Without {
+    fn agent_status(&self) -> AgentStatus {
         match &self.agent {
-            Agent::None => Without::Agent,
-            Agent::Unresponsive(error) => Without::Answer(error.clone()),
-            Agent::Available(..) => Without::Key,
+            Agent::None => AgentStatus::Agent,
+            Agent::Unresponsive(error) => AgentStatus::Answer(error.clone()),
+            Agent::Available(..) => AgentStatus::Key,
         }
     }
 

@@ -32,7 +32,7 @@ mod verifier;
 pub use build_id::BuildId;
 pub use channel::{Exec, Exit, Stdin, Stdout};
 pub use connect::Connector;
-pub use error::{Error, KeyFileReason, Phase, SudoReason, Tried, Without};
+pub use error::{AgentStatus, Error, KeyFileReason, Phase, SudoReason, TriedCredentials};
 pub use host_binaries::{HostBinaries, HostBinarySearch};
 pub use host_key::HostKey;
 pub use keys::{Identity, Keys, Passphrase};

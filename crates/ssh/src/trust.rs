@@ -60,7 +60,7 @@ impl Trust {
     }
 
     /// Warnings about malformed lines. Such a line trusts no key, and a host that it may refer to is refused.
-    pub fn remarks(&self) -> Vec<Note> {
+    pub fn warnings(&self) -> Vec<Note> {
         let note = |line| Note::new("known-hosts-line").with("path", self.path.display()).with("line", line);
         self.lock().unreadable().map(note).collect()
     }
@@ -106,7 +106,7 @@ impl Trust {
     }
 
     /// After a host has got another name or address: relabels its pin, and removes the pins of its key at other addresses.
-    pub fn follow(&self, target: &Target, former_name: &str) -> Result<(), Error> {
+    pub fn relabel_pin(&self, target: &Target, former_name: &str) -> Result<(), Error> {
         self.edit(|text| {
             *text = crate::known_hosts::follow(text, &location(target.address, target.port), former_name, &target.host);
             Ok(())
@@ -301,7 +301,7 @@ mod tests {
         let trust = Trust::open(&path, OnUnknownKey::AcceptNew).unwrap();
         assert!(matches!(trust.check(offered(B, 22)), Err(Error::HostKeyRevoked { line: 2, .. })));
         assert!(matches!(trust.check(offered(A, 22)), Err(Error::HostKeyUnclear { line: 3, .. })));
-        let remarks: Vec<_> = trust.remarks().iter().map(|n| n.args["line"].clone()).collect();
+        let remarks: Vec<_> = trust.warnings().iter().map(|n| n.args["line"].clone()).collect();
         assert_eq!(remarks, ["3"]);
         fs::write(&path, b"# \xbc\xaf\n").unwrap();
         assert!(matches!(Trust::open(&path, OnUnknownKey::AcceptNew), Err(Error::KnownHosts { .. })));

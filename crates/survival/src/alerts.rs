@@ -183,7 +183,7 @@ impl Alert {
 
 /// Restricts an expression to one cluster, by adding the `cluster` label to every selector of a `quorate_` metric.
 /// Cluster names need no escaping.
-pub fn of_cluster(expression: &str, cluster: &str) -> String {
+pub fn restrict_to_cluster(expression: &str, cluster: &str) -> String {
     let mut scoped = String::with_capacity(expression.len() * 2);
     let (mut rest, mut quoted) = (expression, false);
     while let Some(first) = rest.chars().next() {
@@ -458,7 +458,7 @@ mod tests {
             ("up", "up"),
         ];
         for (expression, expected) in scoped {
-            assert_eq!(of_cluster(expression, "x"), expected);
+            assert_eq!(restrict_to_cluster(expression, "x"), expected);
         }
     }
 

@@ -101,8 +101,9 @@ fn analysis(text: &str, texts: &Texts) -> DraftAnalysis {
             return DraftAnalysis { problems, warnings: vec![], topology: None, survey: None };
         }
     };
-    cluster.doubts.extend(model::without_value(text));
-    let warnings = [report::warnings::of_file(&cluster, texts), report::warnings::of_components(&cluster, texts)];
+    cluster.warnings.extend(model::without_value(text));
+    let warnings =
+        [report::warnings::file_warnings(&cluster, texts), report::warnings::component_warnings(&cluster, texts)];
     let mut warnings: Vec<_> = warnings.into_iter().flatten().map(Message::plain).collect();
     warnings.extend(components::service_clash(&cluster).map(|(host, note)| Message::of(&note, texts).on(&host.name)));
     let survey = survey::view(&cluster, vec![], texts);

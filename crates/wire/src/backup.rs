@@ -17,7 +17,7 @@ pub struct BackupConfig {
     /// This host.
     pub host: String,
     pub target: BackupTarget,
-    pub keep: Keep,
+    pub keep: Retention,
     /// Seconds between scheduled backups; 0 if only etcd snapshots are taken.
     pub interval_s: u64,
     /// The backup hosts, in order of preference.
@@ -75,7 +75,7 @@ pub enum BackupTarget {
 /// Retention: the last backup is kept from each of the latest `daily` days and `weekly` weeks that have one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Keep {
+pub struct Retention {
     pub daily: u32,
     pub weekly: u32,
 }
@@ -283,7 +283,7 @@ pub enum Until {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Load {
-    pub piece: Piece,
+    pub piece: LoadScope,
     /// Replace existing objects with these names, after taking a new full backup.
     pub replace: bool,
     /// Users whose accounts get the passwords and privileges that they have in the backup.
@@ -293,7 +293,7 @@ pub struct Load {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Piece {
+pub enum LoadScope {
     Schema {
         schema: String,
         /// The name that it gets in the live database.
@@ -304,7 +304,7 @@ pub enum Piece {
     Tables(Vec<LoadTable>),
 }
 
-impl Piece {
+impl LoadScope {
     /// Whole schemas, each with the name that it gets.
     pub fn schemas(&self) -> Vec<(&str, &str)> {
         match self {

@@ -5,7 +5,7 @@
 
 pub const AGENT_NO_WRITER: &str = "agent-no-writer";
 pub const APPLY_DECLINED: &str = "apply-declined";
-pub const AUTHORITY_OWED: &str = "authority-owed";
+pub const CA_ROTATION_PENDING: &str = "authority-owed";
 pub const BACKUP_CANARY_MISSING: &str = "backup-canary-missing";
 pub const BACKUP_LOAD_ELSEWHERE: &str = "backup-load-elsewhere";
 pub const BACKUP_LOAD_NO_SCHEMA: &str = "backup-load-no-schema";

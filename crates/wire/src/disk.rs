@@ -62,7 +62,7 @@ impl Disk {
     }
 
     /// Whether it will soon be full.
-    pub fn tight(&self) -> bool {
+    pub fn is_nearly_full(&self) -> bool {
         self.free < LOW_SPACE_BYTES && self.free.saturating_mul(100) < self.size.saturating_mul(LOW_SPACE_PERCENT)
     }
 
@@ -79,7 +79,7 @@ mod tests {
     fn a_disk_is_reported_as_nearly_full_before_it_is_full() {
         let state = |size: u64, free: u64| {
             let disk = Disk { size, free, ..Disk::default() };
-            (disk.full(), disk.tight(), disk.used_percent())
+            (disk.full(), disk.is_nearly_full(), disk.used_percent())
         };
         assert_eq!(state(100 * GIB, 50 * GIB), (false, false, 50));
         assert_eq!(state(100 * GIB, 11 * GIB), (false, true, 89));

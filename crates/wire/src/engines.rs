@@ -26,16 +26,16 @@ pub const DESCRIPTION: &str = "usr/share/quorate/image.json";
 /// Inside an image: every package that contributed a file, one per line with its version.
 pub const CONTENTS: &str = "usr/share/quorate-packages";
 /// Inside an image: a second root, with the packages of the operator's services.
-pub const OF_SERVICES: &str = "usr/quorate-services";
+pub const SERVICES_ROOT: &str = "usr/quorate-services";
 
 /// The name of the drop-in that makes a unit run in the image.
 pub const SETTINGS: &str = "quorate-engines.conf";
 /// The path prefix of the file that declares a package's boot-time directories. The package name follows.
-pub const DECLARED: &str = "/etc/tmpfiles.d/quorate-";
+pub const TMPFILES_PREFIX: &str = "/etc/tmpfiles.d/quorate-";
 
 /// The host directories that are bound into an image. Under `/run`, only those that other processes access; systemd
 /// provides the rest to each unit.
-pub const BOUND: [&str; 5] = ["/etc", "/var", "/run/haproxy", "/run/mysqld", "/run/quorate"];
+pub const BIND_MOUNTS: [&str; 5] = ["/etc", "/var", "/run/haproxy", "/run/mysqld", "/run/quorate"];
 
 /// The settings that systemd 248 and later apply automatically to a unit in an image: a private `/run`, and the sockets
 /// for readiness notification and logging. A parent directory that systemd created would have the unit's umask.
@@ -45,7 +45,7 @@ pub const OWN_RUN: [&str; 2] =
 /// Host files that the dynamic loader must not read in an image: they name the host's libraries.
 pub const LOADER_FILES: [&str; 2] = ["/etc/ld.so.cache", "/etc/ld.so.preload"];
 
-/// Host files that a unit in an image needs in addition to [`BOUND`].
+/// Host files that a unit in an image needs in addition to [`BIND_MOUNTS`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HostLinks {
@@ -107,7 +107,7 @@ pub struct Image {
     #[serde(serialize_with = "debian_name")]
     pub architecture: Architecture,
     pub packages: BTreeMap<String, Packaged>,
-    /// Those of its packages that are in [`OF_SERVICES`].
+    /// Those of its packages that are in [`SERVICES_ROOT`].
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub of_services: BTreeSet<String>,
 }
@@ -192,7 +192,7 @@ pub fn directory(digest: &str) -> PathBuf {
 }
 
 /// The error if `free` bytes are not enough to unpack an image of `size` bytes.
-pub fn no_room(size: u64, free: u64) -> Option<Note> {
+pub fn space_error(size: u64, free: u64) -> Option<Note> {
     let needed = size.saturating_mul(UNPACKED_SIZE_FACTOR);
     let note = || Note::new("engines-no-room").with("directory", ENGINES);
     (free < needed).then(|| note().with("free", free >> 20).with("needed", needed >> 20))
@@ -200,7 +200,7 @@ pub fn no_room(size: u64, free: u64) -> Option<Note> {
 
 /// The `[Service]` settings that make a unit run in the image with this digest.
 pub fn settings(digest: &str, architecture: Architecture) -> Vec<String> {
-    let bound: Vec<_> = BOUND.iter().map(|path| format!("-{path}")).collect();
+    let bound: Vec<_> = BIND_MOUNTS.iter().map(|path| format!("-{path}")).collect();
     let settings = [
         format!("RootDirectory={}", directory(digest).display()),
         "MountAPIVFS=yes".to_owned(),

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::database::external::{ExternalError, ExternalFacts, ExternalServer};
 use crate::database::replication::Status;
 use crate::disk::Disk;
-use crate::firewall::{Opening, Refusal};
+use crate::firewall::{BlockedTraffic, FirewallRule};
 use crate::lock::LockHolder;
 use crate::maintenance::Maintenance;
 use crate::note::Note;
@@ -144,7 +144,7 @@ pub enum FactQuery {
     /// The same on the interface that has this address.
     VridsAt(IpAddr),
     /// Which of this traffic the host's firewall blocks.
-    Firewall(Vec<Opening>),
+    Firewall(Vec<FirewallRule>),
     /// The filesystem of an engine's data directory.
     Disk(PathBuf),
     /// The output of this command. It is an argument list, and never runs in a shell.
@@ -180,7 +180,7 @@ pub enum FactQuery {
     /// Whether mounting the shared storage there would hide existing files.
     MountPoint(PathBuf),
     /// Tests an external NFS export from this host.
-    Export(crate::storage::nfs::Examination),
+    Export(crate::storage::nfs::ExportCheck),
     /// The response of an external web server at this URL, without verifying its certificate.
     Page(String),
     /// Like [`Self::Page`], but this host must trust the server's certificate.
@@ -194,7 +194,7 @@ pub enum FactQuery {
 
 impl FactQuery {
     /// A query for the output of a command without input.
-    pub fn printed(run: Vec<String>) -> Self {
+    pub fn command_output(run: Vec<String>) -> Self {
         Self::Printed { run, input: None }
     }
 
@@ -232,7 +232,7 @@ impl FactQuery {
             Self::OtherServer { .. } => "otherServer".to_owned(),
             Self::InheritedOptions => "inheritedOptions".to_owned(),
             Self::Kernel { oldest: (major, minor), modules } => format!("kernel:{major}.{minor}:{}", modules.join(",")),
-            Self::External { server, .. } => format!("external:{}", server.place()),
+            Self::External { server, .. } => format!("external:{}", server.host_port()),
         }
     }
 }
@@ -250,7 +250,7 @@ pub enum Fact {
     Packages(BTreeMap<String, String>),
     Brick(crate::storage::BrickFacts),
     /// `None` if the host is already configured to mount the export. Its probe then reports the state.
-    Export(Option<crate::storage::nfs::Examined>),
+    Export(Option<crate::storage::nfs::ExportCheckResult>),
     Galera(GaleraPosition),
     Kubernetes(Box<crate::kubernetes::NodeFacts>),
     Placement(crate::placement::Reading),
@@ -263,7 +263,7 @@ pub enum Fact {
     Vrids(Vec<u8>),
     TimeZone(crate::database::time_zone::ZoneFacts),
     /// `None` if the firewall blocks nothing that is needed.
-    Firewall(Option<Refusal>),
+    Firewall(Option<BlockedTraffic>),
     /// `None`: there is no such directory yet.
     Disk(Option<Disk>),
     /// `Err` holds the last output of a command that failed or could not be run.

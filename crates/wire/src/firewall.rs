@@ -11,7 +11,7 @@ pub const INSPECTED: &str = "inspected";
 /// A firewall rule: traffic that a host must accept.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Opening {
+pub struct FirewallRule {
     pub what: Traffic,
     /// The allowed sources. If empty, any source.
     pub from: BTreeSet<IpAddr>,
@@ -20,7 +20,7 @@ pub struct Opening {
     pub optional: bool,
 }
 
-impl Opening {
+impl FirewallRule {
     pub fn required(what: Traffic, from: BTreeSet<IpAddr>) -> Self {
         Self { what, from, optional: false }
     }
@@ -45,28 +45,28 @@ pub enum Traffic {
 /// The required rules whose traffic a host's firewall blocks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Refusal {
+pub struct BlockedTraffic {
     /// The tool that manages the rules: `nftables`, `ufw`, `firewalld`, `iptables` or `Docker`.
     pub by: String,
-    pub refused: Vec<Opening>,
+    pub refused: Vec<FirewallRule>,
     /// Commands that open it, to be copied.
     pub lines: Vec<String>,
     /// Whether Quorate can add persistent rules to this firewall.
     pub manageable: bool,
 }
 
-impl Refusal {
-    /// See [`what`].
-    pub fn what(&self) -> String {
-        what(&self.refused)
+impl BlockedTraffic {
+    /// See [`describe_ports`].
+    pub fn describe_ports(&self) -> String {
+        describe_ports(&self.refused)
     }
 
-    /// The refused ports and tunnels that only some network plugins use, formatted by [`what`].
+    /// The refused ports and tunnels that only some network plugins use, formatted by [`describe_ports`].
     pub fn plugin_traffic(&self) -> Option<String> {
         let is_for_plugin =
-            |it: &&Opening| it.optional && matches!(it.what, Traffic::Tcp(_) | Traffic::Udp(_) | Traffic::IpInIp);
+            |it: &&FirewallRule| it.optional && matches!(it.what, Traffic::Tcp(_) | Traffic::Udp(_) | Traffic::IpInIp);
         let openings: Vec<_> = self.refused.iter().filter(is_for_plugin).cloned().collect();
-        (!openings.is_empty()).then(|| what(&openings))
+        (!openings.is_empty()).then(|| describe_ports(&openings))
     }
 
     /// Whether it blocks traffic between cluster hosts, and not only from clients.
@@ -76,7 +76,7 @@ impl Refusal {
 }
 
 /// The ports and protocols of firewall rules, for a message: `2379, 2380, 123/udp, VRRP, 10.244.0.0/16 (FORWARD)`.
-pub fn what(openings: &[Opening]) -> String {
+pub fn describe_ports(openings: &[FirewallRule]) -> String {
     let (mut ports, mut udp) = (BTreeSet::new(), BTreeSet::<u16>::new());
     let mut others = Vec::new();
     for opening in openings {

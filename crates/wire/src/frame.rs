@@ -72,7 +72,7 @@ pub fn reuse_memory() {
 }
 
 /// The length in a frame's four-byte prefix.
-pub fn announced(prefix: [u8; 4]) -> Result<usize, FrameError> {
+pub fn payload_len(prefix: [u8; 4]) -> Result<usize, FrameError> {
     let length = u32::from_be_bytes(prefix) as usize;
     if length > MAX_FRAME { Err(FrameError::TooLarge(length)) } else { Ok(length) }
 }
@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn a_length_beyond_the_limit_is_refused_before_any_allocation() {
-        assert!(matches!(announced([0xff; 4]), Err(FrameError::TooLarge(_))));
-        assert_eq!(announced([0, 0, 1, 0]).unwrap(), 256);
+        assert!(matches!(payload_len([0xff; 4]), Err(FrameError::TooLarge(_))));
+        assert_eq!(payload_len([0, 0, 1, 0]).unwrap(), 256);
     }
 }

@@ -57,10 +57,10 @@ pub use disk::Disk;
 pub use etcd::snapshot::{SnapshotReply, SnapshotRequest};
 pub use facts::{DirectoryFacts, Fact, FactQuery, Facts, Interface, UnitFacts};
 pub use fault::{Fault, Injection};
-pub use firewall::{Opening, Refusal, Traffic};
+pub use firewall::{BlockedTraffic, FirewallRule, Traffic};
 pub use kubernetes::{AccessGrant, AccessRequest};
 pub use lock::{LockGrant, LockHolder, LockRequest};
-pub use message::{Act, Envelope, Reply, Request, StepResult};
+pub use message::{Envelope, Reply, Request, StepRequest, StepResult};
 pub use note::Note;
 pub use probe::{
     AWAITED, BEHIND, BLOCKS_CLUSTER, COPY, COPYING, EMPTY, FAILSAFE, FOREIGN_MEMBER, FOREIGN_MEMBER_AT_ADDRESS,
@@ -70,7 +70,7 @@ pub use probe::{
 pub use query::Query;
 pub use resource::{Change, Comparison, Difference, EtcdChange, GaleraSeed, Resource};
 pub use state::{ClusterState, HostRecord, JournalEntry, Outcome, Progress, StartedRun};
-pub use trigger::{Touch, UnitEffect};
+pub use trigger::{UnitEffect, UnitTrigger};
 
 /// The protocol version. It changes whenever a message changes its meaning. The CLI and the helper are the same binary,
 /// so a mismatch means a stale agent or an unrelated program on the pipe.

@@ -11,7 +11,7 @@ pub const FILE: &str = "maintenance.json";
 pub struct Maintenance {
     /// Milliseconds since 1970 by the operator's clock. Of two lists, the later one wins.
     pub changed_ms: i64,
-    pub hosts: Vec<Maintained>,
+    pub hosts: Vec<MaintenanceEntry>,
 }
 
 impl Maintenance {
@@ -37,7 +37,7 @@ pub enum Drain {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Maintained {
+pub struct MaintenanceEntry {
     pub host: String,
     /// Milliseconds since 1970 by the operator's clock.
     pub since_ms: i64,

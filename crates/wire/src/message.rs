@@ -43,7 +43,7 @@ pub enum Request {
     Validate {
         steps: Vec<Vec<Resource>>,
     },
-    Act(Act),
+    Act(StepRequest),
     /// Restore the previous files of these units, if they have not loaded the new ones.
     Revert {
         token: u64,
@@ -177,7 +177,7 @@ pub enum Request {
 /// One step on one host.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Act {
+pub struct StepRequest {
     pub cluster: String,
     pub run: String,
     pub step: String,
@@ -192,13 +192,13 @@ pub struct Act {
     pub timeout_ms: u64,
     /// Where to pause, for a test that kills the helper.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub hold: Option<Hold>,
+    pub hold: Option<Breakpoint>,
 }
 
 /// A point inside a step at which a test kills the process from outside.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Hold {
+pub enum Breakpoint {
     /// After the intent was written, before the first change.
     BeforeAction,
     /// After the last change, before the result is written.

@@ -24,12 +24,12 @@ pub struct Note {
 
 impl Note {
     /// Only the primary can do this, and that is another host now.
-    pub fn elsewhere(leader: &str) -> Self {
+    pub fn not_primary(leader: &str) -> Self {
         Self::new("replication-not-primary-here").with("leader", leader)
     }
 
     /// Whether the operation can be retried on another host, which the run's next pass selects.
-    pub fn is_elsewhere(&self) -> bool {
+    pub fn is_not_primary(&self) -> bool {
         self.code == code::REPLICATION_NOT_PRIMARY_HERE
     }
 

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 
 use crate::database::external::ExternalServer;
-use crate::firewall::Opening;
+use crate::firewall::FirewallRule;
 use crate::note::Note;
 
 /// A named probe. It runs on a host of its component.
@@ -173,7 +173,7 @@ pub enum ProbeKind {
     /// The host's firewall blocks none of these openings. Client ports that are open only to the cluster's hosts and
     /// `vips` are reported as readings ([`HOSTS_ONLY`]).
     Firewall {
-        openings: Vec<Opening>,
+        openings: Vec<FirewallRule>,
         #[serde(default)]
         vips: Vec<IpAddr>,
     },

@@ -5,7 +5,9 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
 use crate::facts::{DirectoryFacts, EtcdMember, GaleraPosition, ReplicaFacts};
-use crate::{Disk, ExternalError, ExternalFacts, ExternalServer, Fact, FactQuery, Facts, Note, Opening, Refusal};
+use crate::{
+    BlockedTraffic, Disk, ExternalError, ExternalFacts, ExternalServer, Fact, FactQuery, Facts, FirewallRule, Note,
+};
 use crate::{UnitFacts, database, kubernetes, service, storage};
 
 /// A [`FactQuery`] whose answer has the type `A`. `into()` returns the form that is sent to a host.
@@ -81,7 +83,7 @@ queries! {
     answers(address: IpAddr): Answers[address] => Answers(Option<String>);
     vrids(): Vrids => Vrids(Vec<u8>);
     vrids_at(address: IpAddr): VridsAt[address] => Vrids(Vec<u8>);
-    firewall(openings: Vec<Opening>): Firewall[openings] => Firewall(Option<Refusal>);
+    firewall(openings: Vec<FirewallRule>): Firewall[openings] => Firewall(Option<BlockedTraffic>);
     page(url: String): Page[url] => Page(Page);
     trusted_page(url: String): TrustedPage[url] => Page(Page);
     service_check(name: String, check: service::Check, published: Vec<SocketAddr>):
@@ -104,7 +106,7 @@ queries! {
 
     brick(path: impl Into<PathBuf>): Brick[path.into()] => Brick(storage::BrickFacts);
     mount_point(path: impl Into<PathBuf>): MountPoint[path.into()] => Obstacle(Option<Note>);
-    export(examination: storage::nfs::Examination): Export[examination] => Export(Option<storage::nfs::Examined>);
+    export(examination: storage::nfs::ExportCheck): Export[examination] => Export(Option<storage::nfs::ExportCheckResult>);
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ pub const CONNECTED: &str = "connected";
 /// whether it is active or not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Choice {
+pub struct ElectionGroup {
     /// Unique in its cluster.
     pub name: String,
     /// The agent's health check that shows whether a host could serve.
@@ -31,7 +31,7 @@ pub struct Choice {
     pub candidates: Vec<Candidate>,
 }
 
-/// A host of a [`Choice`], and the addresses at which others must reach it. Every candidate lists the same services in
+/// A host of an [`ElectionGroup`], and the addresses at which others must reach it. Every candidate lists the same services in
 /// the same order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Candidate {
@@ -57,7 +57,7 @@ pub struct ReachReport {
     pub maintenance: Maintenance,
     /// Its partial failures, by the election that they affect.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub handicaps: BTreeMap<String, Handicap>,
+    pub handicaps: BTreeMap<String, Degradation>,
     /// The elections in which it is the active host.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub leads: BTreeSet<String>,
@@ -78,18 +78,18 @@ pub struct ReachReport {
 /// A partial failure because of which a host yields to any healthy candidate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Handicap {
+pub enum Degradation {
     ImpairedNetwork,
     /// This unit is suspended repeatedly.
     Stalling(String),
 }
 
 /// The note of a host that yields an election to `other`: it is in maintenance, has a handicap, or is unreachable.
-pub fn yields(choice: &str, other: &str, maintenance: bool, handicap: Option<&Handicap>) -> Note {
+pub fn yield_note(choice: &str, other: &str, maintenance: bool, handicap: Option<&Degradation>) -> Note {
     let note = match (maintenance, handicap) {
         (true, _) => Note::new("maintenance-yields"),
-        (false, Some(Handicap::ImpairedNetwork)) => Note::new("network-yields"),
-        (false, Some(Handicap::Stalling(unit))) => Note::new("stalling-yields").with("unit", unit),
+        (false, Some(Degradation::ImpairedNetwork)) => Note::new("network-yields"),
+        (false, Some(Degradation::Stalling(unit))) => Note::new("stalling-yields").with("unit", unit),
         (false, None) => Note::new("reach-yields"),
     };
     note.with("choice", choice).with("host", other)

@@ -9,7 +9,7 @@ use crate::ProbeReport;
 /// Whether the host holds the virtual IP [`ADDRESS`].
 pub const HOLDS: &str = "holds";
 pub const ADDRESS: &str = "address";
-/// The client probes that fail for the other hosts at this host, separated by spaces.
+/// The probes of the ports that no other host can reach at this holder of an address, separated by spaces.
 pub const BLOCKED_PROBES: &str = "shut";
 /// A certificate's remaining lifetime, last day and file.
 pub const SECONDS_LEFT: &str = "secondsLeft";

@@ -11,10 +11,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::database::account::{Grant, SqlAuth};
 use crate::database::external::ExternalServer;
-use crate::firewall::Opening;
+use crate::firewall::FirewallRule;
 use crate::kubernetes::Work;
 use crate::storage::Growth;
-use crate::trigger::Touch;
+use crate::trigger::UnitTrigger;
 use crate::upload::{Entry, Upload};
 
 /// One piece of a host's desired state.
@@ -31,7 +31,7 @@ pub enum Resource {
         newest: bool,
         /// Units that must switch to the package's new programs.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        touches: Vec<Touch>,
+        touches: Vec<UnitTrigger>,
     },
     /// An upstream release of a program that Kubernetes nodes need.
     Release(crate::upstream::Install),
@@ -52,7 +52,7 @@ pub enum Resource {
     ServiceUser {
         name: String,
         id: crate::service::AccountId,
-        touches: Vec<Touch>,
+        touches: Vec<UnitTrigger>,
     },
     Directory {
         path: PathBuf,
@@ -67,7 +67,7 @@ pub enum Resource {
         owner: String,
         group: String,
         mode: u32,
-        touches: Vec<Touch>,
+        touches: Vec<UnitTrigger>,
         /// Prefixes of lines that matter only at a unit's next start. A change to only these lines causes no reload or
         /// restart.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -78,7 +78,7 @@ pub enum Resource {
     ServerSettings {
         path: PathBuf,
         content: String,
-        touches: Vec<Touch>,
+        touches: Vec<UnitTrigger>,
     },
     /// A file that holds a secret, which programs on the host read.
     SecretFile {
@@ -93,9 +93,9 @@ pub enum Resource {
         around: Option<String>,
         /// If not empty, these make up the whole file, and `secret` is only a label.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        pieces: Vec<crate::service::Piece>,
+        pieces: Vec<crate::service::SecretPiece>,
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        touches: Vec<Touch>,
+        touches: Vec<UnitTrigger>,
         /// Filled in on the way to a host; never part of a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         value: Option<Secret>,
@@ -126,13 +126,13 @@ pub enum Resource {
     /// Rules that allow this traffic, added to the host's own firewall in its native form. None are added if the
     /// firewall blocks none of it.
     Openings {
-        openings: Vec<Opening>,
+        openings: Vec<FirewallRule>,
     },
     /// Persistent SELinux labels for the files that systemd must execute or read.
     SelinuxLabels,
     /// The Quorate binary that units run: [`crate::PROGRAM`], a copy of the running helper.
     Program {
-        touches: Vec<Touch>,
+        touches: Vec<UnitTrigger>,
     },
     /// Whether a unit is enabled and runs.
     Unit {
@@ -161,7 +161,7 @@ pub enum Resource {
     },
     /// Records a pending restart or reload of a unit although none of its files has changed. A later [`Resource::Unit`]
     /// in the same step performs it.
-    Touch(Touch),
+    Touch(UnitTrigger),
     /// Seeds a pristine MariaDB as a member of a new Galera cluster: it knows the cluster's identity and all its
     /// members before it first starts, and works only once all of them are connected.
     GaleraSeed {
@@ -277,7 +277,7 @@ pub struct Certificate {
     pub common_name: String,
     /// DNS names and IP addresses.
     pub subjects: Vec<String>,
-    pub touches: Vec<Touch>,
+    pub touches: Vec<UnitTrigger>,
     /// Filled in by the CLI when the plan is executed; never part of a plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issued: Option<IssuedCertificate>,
@@ -299,7 +299,7 @@ pub struct Certificate {
     pub trusts_servers: bool,
     /// Used instead of `touches` when a root is no longer trusted, if that needs more than a new certificate does.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub distrust: Vec<Touch>,
+    pub distrust: Vec<UnitTrigger>,
     /// The [Kubernetes CA](crate::kubernetes::AUTHORITIES) that is its issuer and root, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authority: Option<String>,
@@ -423,7 +423,7 @@ impl Resource {
             Self::Platform(update) => format!("platform:{}", update.platform),
             Self::SecretFile { path, .. } => format!("file:{}", path.display()),
             Self::SqlSchema { name, .. } => format!("schema:{name}"),
-            Self::ExternalSchema { server, name, .. } => format!("schema:{name}@{}", server.place()),
+            Self::ExternalSchema { server, name, .. } => format!("schema:{name}@{}", server.host_port()),
             Self::SqlAccount { user, host, .. } => format!("account:{user}@{host}"),
             Self::SqlWriterTable => "table:quorate.writer".to_owned(),
             Self::Command { name, .. } => format!("command:{name}"),
@@ -457,7 +457,7 @@ impl Resource {
     }
 
     /// The units to reload or restart when this resource changes.
-    pub fn touches(&self) -> &[Touch] {
+    pub fn triggers(&self) -> &[UnitTrigger] {
         match self {
             Self::File { touches, .. }
             | Self::ServerSettings { touches, .. }
@@ -473,7 +473,7 @@ impl Resource {
     }
 
     /// The reloads and restarts that these specific changes require.
-    pub fn touched_by(&self, changes: &[Change]) -> &[Touch] {
+    pub fn triggered_by(&self, changes: &[Change]) -> &[UnitTrigger] {
         let is_leaf_change = |change: &Change| change.aspect == "certificate";
         let former_root = |change: &Change| change.aspect == FORMER_ROOT;
         let later = match self {
@@ -488,7 +488,7 @@ impl Resource {
             {
                 return &[];
             }
-            _ => return self.touches(),
+            _ => return self.triggers(),
         };
         let live_lines = |text: &str| {
             let counts = |line: &&str| !later.iter().any(|beginning| line.starts_with(beginning.as_str()));
@@ -496,7 +496,7 @@ impl Resource {
         };
         let is_deferred =
             |change: &Change| change.aspect == "content" && live_lines(&change.before) == live_lines(&change.after);
-        if !changes.is_empty() && !later.is_empty() && changes.iter().all(is_deferred) { &[] } else { self.touches() }
+        if !changes.is_empty() && !later.is_empty() && changes.iter().all(is_deferred) { &[] } else { self.triggers() }
     }
 
     /// Whether it changes the membership of a group.
@@ -529,7 +529,7 @@ impl Resource {
     }
 
     /// Whether the action temporarily interrupts a running service.
-    pub fn disturbs(&self) -> bool {
+    pub fn is_disruptive(&self) -> bool {
         matches!(
             self,
             Self::Kubernetes(
@@ -569,7 +569,7 @@ impl Resource {
     }
 
     /// Fills in the UUIDs that are generated for one run. `identity` must map a name to the same UUID for every host.
-    pub fn identify(&mut self, mut identity: impl FnMut(&str) -> String) {
+    pub fn assign_uuids(&mut self, mut identity: impl FnMut(&str) -> String) {
         if let Self::GaleraSeed { members, seed, .. } = self {
             let members = members.iter().map(|m| (m.clone(), identity(m))).collect();
             *seed = Some(GaleraSeed { cluster: identity(""), members });
@@ -577,7 +577,7 @@ impl Resource {
     }
 
     /// Whether the change is applied together with its restart, one host at a time.
-    pub fn rolls(&self, difference: &Difference) -> bool {
+    pub fn is_rolling(&self, difference: &Difference) -> bool {
         matches!(self, Self::Package { newest: true, .. }) && matches!(difference, Difference::Differs(_))
     }
 

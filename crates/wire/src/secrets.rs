@@ -98,7 +98,7 @@ impl Resource {
             | Self::Piloted { unit: _, address: _ }
             | Self::Flag { path: _, content: _ }
             | Self::Kill { unit: _ }
-            | Self::Touch(crate::Touch { unit: _, effect: _ })
+            | Self::Touch(crate::UnitTrigger { unit: _, effect: _ })
             | Self::MountPoint { path: _ }
             | Self::NewBrick(NewBrick { directory: _, place: _, subvolume: _, generation: _, sources: _ })
             | Self::Growth(

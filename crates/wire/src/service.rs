@@ -14,14 +14,15 @@ pub const DRAINS: &str = "drains";
 pub const SLOW: &str = "slow";
 
 /// The reading of a server with a new version running alongside it: `ready`, or `drain` while that starts or stops.
-pub const BESIDE: &str = "beside";
+/// Also the suffix in the name of that second server.
+pub const SPARE_MARKER: &str = "beside";
 /// Holds `NAME.json` of the version that was started last, and `NAME.out`.
 pub const RUNTIME: &str = "/run/quorate-services";
 const UNIT: (&str, &str) = ("quorate-service-", ".service");
 
 /// The name of the server that runs at a service's spare port. No service has a dot in its name.
-pub fn beside(name: &str) -> String {
-    format!("{name}.{BESIDE}")
+pub fn spare_name(name: &str) -> String {
+    format!("{name}.{SPARE_MARKER}")
 }
 
 /// The unit name of a server that does not come from a package.
@@ -36,7 +37,7 @@ pub fn of_unit(unit: &str) -> Option<&str> {
 
 /// Maps the unit of a server at a spare port to the unit of the main server.
 pub fn main_unit_of_spare(name: &str) -> Option<String> {
-    Some(unit(of_unit(name)?.strip_suffix(BESIDE)?.strip_suffix('.')?))
+    Some(unit(of_unit(name)?.strip_suffix(SPARE_MARKER)?.strip_suffix('.')?))
 }
 
 pub fn spec_file(name: &str) -> PathBuf {
@@ -126,7 +127,7 @@ pub enum Trust {
 /// A part of a file that holds several secrets.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Piece {
+pub enum SecretPiece {
     Text(String),
     /// The name of a cluster secret.
     Secret(String, Escape),

@@ -22,11 +22,11 @@ pub const FENCED: &str = "fenced";
 const UNIT: (&str, &str) = ("quorate-keeper-", ".service");
 
 /// The lease controller's unit, which holds a service's lease, and starts and stops its server.
-pub fn keeper(service: &str) -> String {
+pub fn lease_controller_unit(service: &str) -> String {
     format!("{}{service}{}", UNIT.0, UNIT.1)
 }
 
-/// The inverse of [`keeper`].
+/// The inverse of [`lease_controller_unit`].
 pub fn service_of_lease_controller(unit: &str) -> Option<&str> {
     unit.strip_prefix(UNIT.0)?.strip_suffix(UNIT.1)
 }
@@ -37,7 +37,7 @@ pub fn permit(service: &str) -> PathBuf {
 }
 
 /// The name of the role that the service's active host has.
-pub fn lead(service: &str) -> String {
+pub fn leader_role(service: &str) -> String {
     format!("service-{service}")
 }
 

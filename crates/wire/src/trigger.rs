@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// A unit that uses a file, and the reload or restart that it needs after a change.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Touch {
+pub struct UnitTrigger {
     pub unit: String,
     pub effect: UnitEffect,
 }

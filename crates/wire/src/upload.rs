@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 
 use crate::registry::Digest;
-use crate::trigger::Touch;
+use crate::trigger::UnitTrigger;
 
 /// Bytes per request.
 pub const CHUNK: u64 = 1 << 20;
@@ -19,7 +19,7 @@ pub const CHUNK: u64 = 1 << 20;
 pub struct Upload {
     pub path: PathBuf,
     pub entry: Entry,
-    pub touches: Vec<Touch>,
+    pub touches: Vec<UnitTrigger>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

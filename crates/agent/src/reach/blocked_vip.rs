@@ -2,12 +2,12 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use wire::reach::{Candidate, Choice, ReachReport};
+use wire::reach::{Candidate, ElectionGroup, ReachReport};
 
 use super::evaluation::{Evidence, is_port_reachable};
 
 /// Whether peers reach a port at this host's own address, but none reaches that port at the virtual IP that it holds.
-pub fn is_vip_blocked(election: &Choice, address: IpAddr, me: &str, reports: &[ReachReport]) -> bool {
+pub fn is_vip_blocked(election: &ElectionGroup, address: IpAddr, me: &str, reports: &[ReachReport]) -> bool {
     let is_blocked = |endpoint: &SocketAddr| {
         let vip_port = SocketAddr::new(address, endpoint.port());
         let tried = |others: bool| {
@@ -22,7 +22,7 @@ pub fn is_vip_blocked(election: &Choice, address: IpAddr, me: &str, reports: &[R
 }
 
 /// The candidate that takes the address while this host backs off.
-pub fn find_successor(election: &Choice, me: &str, reports: &[ReachReport]) -> Option<Evidence> {
+pub fn find_successor(election: &ElectionGroup, me: &str, reports: &[ReachReport]) -> Option<Evidence> {
     let able =
         |c: &&Candidate| c.host != me && reports.iter().any(|t| t.host == c.host && t.fit.contains(&election.name));
     election.candidates.iter().find(able).map(|c| Evidence::YieldTo(c.host.clone()))

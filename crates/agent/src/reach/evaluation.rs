@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use wire::reach::{Candidate, Choice, ReachReport};
+use wire::reach::{Candidate, ElectionGroup, ReachReport};
 
 use crate::candidacy::Candidacy;
 
@@ -31,7 +31,7 @@ pub enum Evidence {
 
 /// Combines the reports of all agents, including this one. `avoided` are the hosts to use last, such as those in
 /// maintenance.
-pub fn evaluate(election: &Choice, me: &str, reports: &[ReachReport], avoided: &BTreeSet<String>) -> Evidence {
+pub fn evaluate(election: &ElectionGroup, me: &str, reports: &[ReachReport], avoided: &BTreeSet<String>) -> Evidence {
     let Some(mine) = election.candidates.iter().find(|c| c.host == me) else { return Evidence::Nothing };
     let reaches = |by: &ReachReport, of: &Candidate, endpoint: usize| {
         of.doors.get(endpoint).and_then(|d| by.tried.get(d)) == Some(&true)
@@ -65,7 +65,7 @@ pub fn evaluate(election: &Choice, me: &str, reports: &[ReachReport], avoided: &
     election.candidates.iter().find(better).map_or(Evidence::Reached, |c| Evidence::YieldTo(c.host.clone()))
 }
 
-fn is_served_elsewhere(election: &Choice, own: &ReachReport) -> bool {
+fn is_served_elsewhere(election: &ElectionGroup, own: &ReachReport) -> bool {
     !own.leads.contains(&election.name)
         && own.tried.iter().any(|(endpoint, open)| *open && Some(endpoint.ip()) == election.address)
 }
@@ -73,7 +73,7 @@ fn is_served_elsewhere(election: &Choice, own: &ReachReport) -> bool {
 /// The generation of a newer cluster file, reported by another agent, that no longer assigns the election's address to
 /// this host. A host that was offline while the address moved returns with it, and clients would find two clusters. An
 /// outdated host may still hold an address that remains assigned to it, because that is better than no holder.
-pub fn outdated(election: &Choice, me: &str, generation: u64, reports: &[ReachReport]) -> Option<u64> {
+pub fn outdated(election: &ElectionGroup, me: &str, generation: u64, reports: &[ReachReport]) -> Option<u64> {
     let address = election.address?;
     let newest = reports.iter().filter(|t| t.generation > generation).max_by_key(|t| t.generation)?;
     let mine = newest.addresses.get(&address).is_some_and(|hosts| hosts.contains(me));
@@ -130,7 +130,7 @@ pub struct CandidacyTracker {
 
 impl CandidacyTracker {
     /// The initial state. A sole candidate is eligible at once.
-    pub fn new(election: &Choice) -> Self {
+    pub fn new(election: &ElectionGroup) -> Self {
         let alone = election.candidates.len() < 2;
         Self {
             candidacy: if alone { Candidacy::Eligible } else { Candidacy::Unknown },

@@ -7,7 +7,7 @@ use super::*;
 use crate::reach::blocked_vip::{find_successor, is_vip_blocked};
 
 /// Judges with no host in maintenance.
-fn evaluate(election: &Choice, me: &str, reports: &[ReachReport]) -> Evidence {
+fn evaluate(election: &ElectionGroup, me: &str, reports: &[ReachReport]) -> Evidence {
     super::evaluate(election, me, reports, &BTreeSet::new())
 }
 
@@ -19,10 +19,10 @@ fn endpoint(host: &str, port: u16) -> SocketAddr {
     format!("10.0.0.{}:{port}", number + 1).parse().unwrap()
 }
 
-fn election(hosts: &[&str]) -> Choice {
+fn election(hosts: &[&str]) -> ElectionGroup {
     let candidate = |h: &&str| Candidate { host: (*h).to_owned(), doors: PORTS.map(|p| endpoint(h, p)).into() };
     let candidates = hosts.iter().map(candidate).collect();
-    Choice { name: "vip-platform".into(), verdict: "gateway".into(), address: None, by_ports: false, candidates }
+    ElectionGroup { name: "vip-platform".into(), verdict: "gateway".into(), address: None, by_ports: false, candidates }
 }
 
 /// The reports of these hosts. Every probe succeeds unless `shut(source, target, port)` is true.
@@ -188,7 +188,7 @@ fn a_host_that_starts_without_reports_waits_while_another_serves_the_address() {
     use Candidacy::{Eligible, Isolated, Unknown};
     use Evidence::{Nothing, Reached, ServedElsewhere};
     let place: SocketAddr = "10.0.0.100:80".parse().unwrap();
-    let election = Choice { address: Some(place.ip()), ..election(&HOSTS) };
+    let election = ElectionGroup { address: Some(place.ip()), ..election(&HOSTS) };
     for (reporting, is_open, holds, expected) in [
         (&HOSTS[..1], true, false, ServedElsewhere),
         (&HOSTS[..1], false, false, Nothing),
@@ -256,7 +256,7 @@ proptest! {
 #[test]
 fn an_outdated_host_releases_an_address_that_has_moved() {
     let address = |text: &str| text.parse().unwrap();
-    let election = |a: &str| Choice { address: Some(address(a)), ..election(&HOSTS) };
+    let election = |a: &str| ElectionGroup { address: Some(address(a)), ..election(&HOSTS) };
     let report = |host: &str, generation, vip: &str, of: &[&str]| ReachReport {
         host: host.into(),
         generation,
@@ -271,12 +271,12 @@ fn an_outdated_host_releases_an_address_that_has_moved() {
     assert_eq!(outdated(&election(new), "a", 2, &[report("b", 3, new, &["b", "c"])]), Some(3), "no candidate any more");
     assert_eq!(outdated(&election(old), "a", 3, &others), None, "as new as the others");
     assert_eq!(outdated(&election(old), "a", 2, &[]), None, "nobody tells");
-    assert_eq!(outdated(&Choice { address: None, ..election(old) }, "a", 2, &others), None, "no address");
+    assert_eq!(outdated(&ElectionGroup { address: None, ..election(old) }, "a", 2, &others), None, "no address");
 }
 
 #[test]
 fn the_platform_address_moves_only_to_a_host_with_a_listener() {
-    let theirs = Choice { by_ports: true, ..election(&HOSTS) };
+    let theirs = ElectionGroup { by_ports: true, ..election(&HOSTS) };
     let with =
         |listens: &[&str]| HOSTS.map(|me| evaluate(&theirs, me, &reports(&HOSTS, &|_, of, _| !listens.contains(&of))));
     assert_eq!(with(&[]), [Evidence::Reached, Evidence::Reached, Evidence::Reached]);
@@ -286,7 +286,7 @@ fn the_platform_address_moves_only_to_a_host_with_a_listener() {
 #[test]
 fn a_holder_with_a_blocked_virtual_ip_backs_off_exponentially() {
     let place: SocketAddr = "10.0.0.100:80".parse().unwrap();
-    let election = Choice { address: Some(place.ip()), ..election(&HOSTS) };
+    let election = ElectionGroup { address: Some(place.ip()), ..election(&HOSTS) };
     let shut = |doors: &'static [&str], reach: [bool; 3]| {
         let mut seen = reports(&HOSTS, &filtered(doors));
         for (report, open) in seen.iter_mut().zip(reach) {
@@ -307,8 +307,13 @@ fn a_holder_with_a_blocked_virtual_ip_backs_off_exponentially() {
 
 #[test]
 fn only_a_sole_holder_becomes_the_incumbent() {
-    let election =
-        Choice { name: "vip".into(), verdict: String::new(), address: None, by_ports: false, candidates: vec![] };
+    let election = ElectionGroup {
+        name: "vip".into(),
+        verdict: String::new(),
+        address: None,
+        by_ports: false,
+        candidates: vec![],
+    };
     let mut tracker = CandidacyTracker::new(&election);
     for (reporting, holders, expected, case) in [
         ("a", "a", false, "it claims the address while it is isolated"),
@@ -329,8 +334,13 @@ fn only_a_sole_holder_becomes_the_incumbent() {
 
 #[test]
 fn a_stalling_host_yields_only_while_it_has_a_successor() {
-    let election =
-        Choice { name: "vip".into(), verdict: String::new(), address: None, by_ports: false, candidates: vec![] };
+    let election = ElectionGroup {
+        name: "vip".into(),
+        verdict: String::new(),
+        address: None,
+        by_ports: false,
+        candidates: vec![],
+    };
     let mut tracker = CandidacyTracker::new(&election);
     assert!(tracker.avoid_stalls(Some("b".into())) && tracker.candidacy == Candidacy::Yields("b".into()));
     assert!(!tracker.avoid_stalls(None) && tracker.candidacy == Candidacy::Eligible);

@@ -13,11 +13,11 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use components::agent_config::{Config, Place, Reach, Witness};
+use components::agent_config::{Config, PublishedAddress, Reach, Witness};
 use host_system::{clock, json_file};
 use wire::ProbeReport;
 use wire::maintenance::Maintenance;
-use wire::reach::{Choice, Handicap, ReachReport};
+use wire::reach::{Degradation, ElectionGroup, ReachReport};
 use wire::watchdog::{STALLING, Stalling};
 
 use evaluation::{CandidacyTracker, Evidence, evaluate};
@@ -43,10 +43,10 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     let Some(reach) = config.reach.clone() else { return Ok(()) };
     let mut monitor = Monitor {
         me: config.host.clone(),
-        candidacies: reach.choices_of(&config.host).into_iter().map(|c| (CandidacyTracker::new(&c), c)).collect(),
+        candidacies: reach.elections_of(&config.host).into_iter().map(|c| (CandidacyTracker::new(&c), c)).collect(),
         outdated: None,
         primary_vip: config.replication.as_ref().and_then(|r| Some(r.vip.as_ref()?.address)),
-        endpoints: reach.doors(),
+        endpoints: reach.probe_endpoints(),
         reach,
         board: Arc::clone(board),
         maintenance: Maintenance::default(),
@@ -80,7 +80,7 @@ struct PortStatus {
 
 struct Monitor {
     me: String,
-    candidacies: Vec<(CandidacyTracker, Choice)>,
+    candidacies: Vec<(CandidacyTracker, ElectionGroup)>,
     /// The elections whose address is no longer assigned to this host; `None` before the first round.
     outdated: Option<BTreeMap<String, u64>>,
     /// The virtual IP that a replicated database's primary holds itself.
@@ -93,7 +93,7 @@ struct Monitor {
     /// This host was in maintenance or impaired in the previous round.
     was_withdrawn: bool,
     /// By election, in the current round.
-    handicaps: BTreeMap<String, Handicap>,
+    handicaps: BTreeMap<String, Degradation>,
     handover: Handover,
 }
 
@@ -109,7 +109,7 @@ impl Monitor {
         let mut reports = if contested { self.fetch_reports(&own) } else { vec![] };
         reports.push(own.clone());
         let now = clock::now();
-        let outdated = |election: &Choice| evaluation::outdated(election, &self.me, own.generation, &reports);
+        let outdated = |election: &ElectionGroup| evaluation::outdated(election, &self.me, own.generation, &reports);
         self.outdated =
             Some(self.candidacies.iter().filter_map(|(_, c)| Some((c.name.clone(), outdated(c)?))).collect());
         // The newest list wins, because this host may have missed changes while it was offline.
@@ -131,7 +131,7 @@ impl Monitor {
                 tracker.yield_to(healthy);
                 continue;
             }
-            let is_stalling = matches!(self.handicaps.get(&election.name), Some(Handicap::Stalling(_)));
+            let is_stalling = matches!(self.handicaps.get(&election.name), Some(Degradation::Stalling(_)));
             let mut fit = reports.iter().filter(|it| it.host != self.me && it.fit.contains(&election.name));
             if tracker.avoid_stalls(fit.next().filter(|_| is_stalling).map(|it| it.host.clone())) {
                 continue;
@@ -169,15 +169,15 @@ impl Monitor {
         self.board.publish("reach", self.answer(&port_statuses));
     }
 
-    fn find_handicaps(&self) -> BTreeMap<String, Handicap> {
+    fn find_handicaps(&self) -> BTreeMap<String, Degradation> {
         let stalling = json_file::read::<Stalling>(STALLING).filter(|it| clock::now() < it.until).unwrap_or_default();
-        let of = |election: &Choice| {
+        let of = |election: &ElectionGroup| {
             let unit = stalling
                 .units
                 .iter()
                 .find(|unit| election.address.is_some() && components::vip_needs(&election.verdict, unit));
-            let impaired = self.board.network.is_impaired().then_some(Handicap::ImpairedNetwork);
-            impaired.or(unit.cloned().map(Handicap::Stalling))
+            let impaired = self.board.network.is_impaired().then_some(Degradation::ImpairedNetwork);
+            impaired.or(unit.cloned().map(Degradation::Stalling))
         };
         self.candidacies.iter().filter_map(|(_, election)| Some((election.name.clone(), of(election)?))).collect()
     }
@@ -204,12 +204,12 @@ impl Monitor {
     /// Whether clients can reach the published ports. A host always reaches an address that it holds, even if a
     /// firewall blocks others, so the peers' reports decide for those.
     fn port_statuses(&self, own: &ReachReport, reports: &[ReachReport]) -> Vec<PortStatus> {
-        let endpoint = |place: &Place| {
+        let endpoint = |place: &PublishedAddress| {
             let election = self.candidacies.iter().map(|(_, c)| c).find(|c| c.address == Some(place.address.ip()))?;
             let mine = election.candidates.iter().find(|c| c.host == self.me)?;
             mine.doors.iter().find(|d| d.port() == place.address.port()).copied()
         };
-        let found = |place: &Place| {
+        let found = |place: &PublishedAddress| {
             let held = host_system::probes::holds(place.address.ip());
             let open = if held {
                 evaluation::is_port_reachable(endpoint(place)?, &self.me, reports)?
@@ -224,10 +224,10 @@ impl Monitor {
     fn build_report(&self, tried: BTreeMap<SocketAddr, bool>) -> ReachReport {
         let yields: BTreeMap<String, String> = self.yields().collect();
         let outdated = self.outdated.clone().unwrap_or_default();
-        let left = |c: &Choice| yields.contains_key(&c.name) || outdated.contains_key(&c.name);
+        let left = |c: &ElectionGroup| yields.contains_key(&c.name) || outdated.contains_key(&c.name);
         let fit = self.candidacies.iter().map(|(_, c)| c).filter(|c| !left(c) && self.is_fit(c));
         let fit = fit.map(|c| c.name.clone()).collect();
-        let holders = |c: &Choice| c.candidates.iter().map(|c| c.host.clone()).collect();
+        let holders = |c: &ElectionGroup| c.candidates.iter().map(|c| c.host.clone()).collect();
         let addresses = self.reach.choices.iter().filter_map(|c| Some((c.address?, holders(c)))).collect();
         let generation = host_system::progress::generation().unwrap_or_default();
         ReachReport {
@@ -239,7 +239,7 @@ impl Monitor {
             addresses,
             outdated,
             maintenance: Maintenance::latest([
-                host_system::maintenance::maintained(),
+                host_system::maintenance::current_list(),
                 self.board.maintenance(),
                 self.maintenance.clone(),
             ]),
@@ -251,7 +251,7 @@ impl Monitor {
     /// The elections that this host currently holds.
     fn leads(&self) -> BTreeSet<String> {
         let writes = || self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok);
-        let leads = |election: &&Choice| election.address.map_or_else(writes, host_system::probes::holds);
+        let leads = |election: &&ElectionGroup| election.address.map_or_else(writes, host_system::probes::holds);
         self.candidacies
             .iter()
             .map(|(_, election)| election)
@@ -268,7 +268,7 @@ impl Monitor {
     }
 
     /// Whether this host could serve an election: its service is healthy, and it can take the address.
-    fn is_fit(&self, election: &Choice) -> bool {
+    fn is_fit(&self, election: &ElectionGroup) -> bool {
         let is_healthy = |name: &str, of: &dyn Fn(&ProbeReport) -> bool| {
             let reports = self.board.reports(name, MAX_REPORT_AGE);
             let mut mine = reports.iter().filter(|r| of(r)).peekable();
@@ -279,7 +279,7 @@ impl Monitor {
         let is_excluded = election.name == WRITER && (galera.doubtful || galera.read_only);
         is_healthy(&election.verdict, &|_| true)
             && !is_excluded
-            && !matches!(self.handicaps.get(&election.name), Some(Handicap::Stalling(_)))
+            && !matches!(self.handicaps.get(&election.name), Some(Degradation::Stalling(_)))
             && election
                 .address
                 .or(self.primary_vip)
@@ -298,7 +298,7 @@ impl Monitor {
     }
 
     fn election_states(&self) -> BTreeMap<String, ElectionGroupState> {
-        let state_of = |(tracker, election): &(CandidacyTracker, Choice)| {
+        let state_of = |(tracker, election): &(CandidacyTracker, ElectionGroup)| {
             let outdated = self.outdated.as_ref().and_then(|o| o.get(&election.name).copied());
             let candidacy = match &self.outdated {
                 None if election.address.is_some() => Candidacy::Unknown,
@@ -341,7 +341,7 @@ impl Monitor {
         let newer = self.outdated.iter().flatten().next();
         let note = newer.map(|(election, generation)| wire::reach::outdated(election, *generation)).or_else(|| {
             self.yields().next().map(|(c, other)| {
-                wire::reach::yields(&c, &other, self.maintenance.has(&self.me), self.handicaps.get(&c))
+                wire::reach::yield_note(&c, &other, self.maintenance.has(&self.me), self.handicaps.get(&c))
             })
         });
         let isolated = self.candidacies.iter().find(|(tracker, _)| tracker.candidacy == Candidacy::Isolated);

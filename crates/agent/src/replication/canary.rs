@@ -4,7 +4,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use host_database::replication::{Beat, Site, beat, provide};
+use host_database::replication::{Beat, Site, beat, ensure_accounts};
 use host_system::{clock, disk};
 
 use crate::board::Board;
@@ -80,7 +80,7 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
             }
             if provisioned.is_none_or(|at| at.elapsed() > PROVISION_INTERVAL) {
                 provisioned = Some(since);
-                if let Err(trouble) = provide(&site) {
+                if let Err(trouble) = ensure_accounts(&site) {
                     tracing::warn!(%trouble, "cannot create the agent's database tables and accounts");
                 }
                 // This host may have stopped being the primary meanwhile.
@@ -89,8 +89,11 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
             lock(&canary).began = Some(clock::now());
             let outcome = beat(&site, &mut session);
             // The heartbeat needs no new page, so it still commits on a full disk when client writes fail.
-            let outcome =
-                if disk::room(&site.data_dir).is_some_and(|disk| disk.full()) { Beat::Failed } else { outcome };
+            let outcome = if disk::usage_of_mount(&site.data_dir).is_some_and(|disk| disk.full()) {
+                Beat::Failed
+            } else {
+                outcome
+            };
             let mut state = lock(&canary);
             if outcome == Beat::Committed {
                 board.writes.heartbeat_committed();

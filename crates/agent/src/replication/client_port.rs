@@ -7,7 +7,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::Duration;
 
 use failover::Event;
-use host_database::replication::{Gate, Site, withdraw};
+use host_database::replication::{Gate, Site, release_address};
 use host_system::clock;
 use host_system::vip::{Vip, announce};
 
@@ -89,12 +89,12 @@ impl ClientPort {
         match command {
             Command::Open(until) => self.open(until, state),
             Command::Read(until) => {
-                self.open_gate(|gate| gate.lend(until), state);
+                self.open_gate(|gate| gate.open_without_address(until), state);
             }
             Command::Close => self.close(state),
             Command::Withdraw => {
                 state.held = None;
-                for error in self.vips.iter().filter_map(|vip| withdraw(vip, &self.gate).err()) {
+                for error in self.vips.iter().filter_map(|vip| release_address(vip, &self.gate).err()) {
                     tracing::warn!(%error, "cannot release the virtual IP; it will expire");
                 }
             }
@@ -120,7 +120,7 @@ impl ClientPort {
     fn placed_vips(&self) -> impl Iterator<Item = Vip> {
         let own =
             |vip: &Vip| self.service_addresses.get(&vip.address).or(self.site.addresses.get(&self.site.me)).copied();
-        self.vips.iter().map(move |vip| vip.following(own(vip)))
+        self.vips.iter().map(move |vip| vip.on_current_interface(own(vip)))
     }
 
     fn open(&self, until: Duration, state: &mut State) {

@@ -83,7 +83,7 @@ impl Members {
         let elsewhere = self.access.endpoints.iter().enumerate().filter(|(index, _)| *index != self.own_index);
         let others = elsewhere.map(|(_, e)| self.client(*e).and_then(|client| self.query(&client, *e)).ok());
         others
-            .map(|other| other.map(|other| EtcdMemberStatus { rests: avoided_ids.contains(&other.id), ..other }))
+            .map(|other| other.map(|other| EtcdMemberStatus { avoided: avoided_ids.contains(&other.id), ..other }))
             .collect()
     }
 
@@ -98,7 +98,7 @@ impl Members {
             leader: status.leader.clone(),
             index: status.raft_index.parse().unwrap_or(0),
             database: self.databases.contains(&endpoint.ip()),
-            rests: false,
+            avoided: false,
         })
     }
 }

@@ -5,12 +5,12 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, SyncSender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use failover::{Action, EtcdFacts, Event, Node, NodeState, Order, Role, Server, StopBlocker, Task};
+use failover::{Action, EtcdFacts, Event, Node, NodeState, OperatorCommand, Role, Server, StopBlocker, Task};
 use host_database::replication::{Gate, Inspector, Site};
 use host_system::clock;
 use sd_notify::NotifyState;
 use wire::Note;
-use wire::database::replication::{AWAITS_RELIEF, AgentReply, AgentRequest, LEADS, MAY_TAKE_OVER};
+use wire::database::replication::{AWAITS_REPLACEMENT, AgentReply, AgentRequest, LEADS, MAY_TAKE_OVER};
 
 use super::canary::{self, Canary};
 use super::coordination::{self, SettledSince};
@@ -114,7 +114,7 @@ impl Driver {
         let settled = SettledSince::default();
         coordination::start(config.etcd.clone(), &site, Arc::clone(&settled), Arc::clone(board))?;
         let writer_epoch = WriterEpoch::default();
-        events::start(Arc::clone(&writer_epoch), host_database::replication::rest)?;
+        events::start(Arc::clone(&writer_epoch), host_database::replication::stop_scheduler)?;
         let data = site.data_dir.clone();
         let verifier = Verifier::start(move || host_database::replication::verify(&data))?;
         socket::start(inbox.clone())?;
@@ -170,13 +170,13 @@ impl Driver {
     fn handle_input(&mut self, input: Input) {
         match input {
             Input::Event(event) => {
-                if let Event::EtcdFacts { asked, .. } = &event {
-                    self.observations.last_etcd_read = Some(*asked);
+                if let Event::EtcdFacts { as_of, .. } = &event {
+                    self.observations.last_etcd_read = Some(*as_of);
                 }
                 self.step(event);
             }
             Input::Claimed { event, lease } => {
-                if let Event::Claimed { stored: failover::Stored::Done(epoch), sent } = &event {
+                if let Event::Claimed { stored: failover::WriteOutcome::Done(epoch), sent } = &event {
                     // The lease's terms are placeholders until the protocol sends them with `Action::Keep`.
                     self.held = Some(HeldLease {
                         lease: failover::Lease { epoch: *epoch, until: *sent, opened: false, pinned: false },
@@ -191,7 +191,7 @@ impl Driver {
                 }
             }
             Input::TaskEnded { event, error } => {
-                if let Event::Served { task, ended } = &event {
+                if let Event::TaskEnded { task, ended } = &event {
                     self.notices.task_ended(task, *ended);
                     self.observations.record_task(task, *ended, error);
                 }
@@ -205,14 +205,14 @@ impl Driver {
                     self.board.writes.blocked_by(why.clone());
                 }
                 self.observations.blocked = blocked;
-                let asked = if let Event::ServerFacts { asked, .. } = &event { Some(*asked) } else { None };
+                let as_of = if let Event::ServerFacts { as_of, .. } = &event { Some(*as_of) } else { None };
                 self.step(event);
                 if let Some(Server::Up(up)) = self.node.local().map(|local| &local.server) {
                     self.observations.record_applied(&up.written, halted);
                 }
-                if let (Some(asked), Some(replication_state)) = (asked, status::replication_state(&self.node, lag)) {
-                    self.observations.record_positions(asked, status::positions(&self.node));
-                    self.observations.record_probe(asked, replication_state, lag);
+                if let (Some(as_of), Some(replication_state)) = (as_of, status::replication_state(&self.node, lag)) {
+                    self.observations.record_positions(as_of, status::positions(&self.node));
+                    self.observations.record_probe(as_of, replication_state, lag);
                 }
             }
             Input::Confirm(answer) => drop(answer.try_send(failsafe::promise(&mut self.node))),
@@ -235,23 +235,23 @@ impl Driver {
         tracing::debug!(?action, "executing an action");
         // Send errors are ignored, because a lane that panics aborts the process.
         match action {
-            Action::Open { until } => drop(self.client_port.send(client_port::Command::Open(until))),
-            Action::Read { until } => drop(self.client_port.send(client_port::Command::Read(until))),
-            Action::Shut => {
+            Action::OpenGate { until } => drop(self.client_port.send(client_port::Command::Open(until))),
+            Action::OpenGateReadOnly { until } => drop(self.client_port.send(client_port::Command::Read(until))),
+            Action::CloseGate => {
                 self.set_canary(false);
                 self.set_writer_epoch(None);
                 drop(self.client_port.send(client_port::Command::Close));
             }
-            Action::Withdraw => drop(self.client_port.send(client_port::Command::Withdraw)),
-            Action::Admit(hosts) => drop(self.client_port.send(client_port::Command::Admit(hosts))),
+            Action::ReleaseVip => drop(self.client_port.send(client_port::Command::Withdraw)),
+            Action::AdmitReplicas(hosts) => drop(self.client_port.send(client_port::Command::Admit(hosts))),
             Action::Kill => self.kill(),
-            Action::Serve(task) => {
+            Action::RunTask(task) => {
                 tracing::info!(?task, "running a task on the database server");
                 self.notices.task_started(&self.node, &task);
                 drop(self.tasks.send(task));
             }
             Action::Claim { record } => drop(self.store.send(StoreWork::Claim { record })),
-            Action::AskPeers => drop(self.peers.send(())),
+            Action::RequestConfirmations => drop(self.peers.send(())),
             Action::Renew => match self.held {
                 Some(held) => drop(self.renewals.send(held)),
                 None => self.inbox.event(Event::NotRenewed { gone: true }),
@@ -261,17 +261,19 @@ impl Driver {
                 drop(self.store.send(StoreWork::Release { epoch, lease }));
             }
             Action::Depose { epoch, unchanged } => drop(self.store.send(StoreWork::Depose { epoch, unchanged })),
-            Action::Amend(amendment) => {
+            Action::UpdateRecord(amendment) => {
                 tracing::info!(record = ?amendment.record, "updating the replication state in etcd");
                 drop(self.store.send(StoreWork::Amend(amendment)));
             }
-            Action::Tell { report, seen, record } => drop(self.reports.send(ReportUpdate { report, seen, record })),
-            Action::Keep(Some(lease)) => {
+            Action::PublishReport { report, seen, record } => {
+                drop(self.reports.send(ReportUpdate { report, seen, record }))
+            }
+            Action::PersistLease(Some(lease)) => {
                 self.held = self.held.map(|held| HeldLease { lease, ..held });
                 lease::save(self.held);
             }
             // The lease ID stays in memory for a release that may follow.
-            Action::Keep(None) => lease::save(None),
+            Action::PersistLease(None) => lease::save(None),
         }
     }
 
@@ -288,7 +290,7 @@ impl Driver {
                     tracing::warn!(%error, "cannot disconnect the clients before the server is killed");
                 }
             }
-            if host_database::replication::opened() && why != "log-failed" {
+            if host_database::replication::has_had_primary() && why != "log-failed" {
                 host_system::processes::kill(&unit);
             } else {
                 // Stop it cleanly: it has the only copy of its data, and some tables may not survive a crash.
@@ -318,10 +320,12 @@ impl Driver {
             AgentRequest::Pause {} | AgentRequest::Resume {} if !self.observations.reads_etcd(clock::now()) => {
                 return AgentReply::Refused(Note::new("replication-no-etcd"));
             }
-            AgentRequest::Pause {} if matches!(self.node.state(), NodeState::Primary { .. }) => Order::Pause(true),
-            AgentRequest::Resume {} if self.is_last_primary() => Order::Pause(false),
+            AgentRequest::Pause {} if matches!(self.node.state(), NodeState::Primary { .. }) => {
+                OperatorCommand::Pause(true)
+            }
+            AgentRequest::Resume {} if self.is_last_primary() => OperatorCommand::Pause(false),
             AgentRequest::Switchover { to } if matches!(self.node.state(), NodeState::Primary { .. }) => {
-                Order::Switchover { to }
+                OperatorCommand::Switchover { to }
             }
             AgentRequest::Switchover { .. } | AgentRequest::Pause {} | AgentRequest::Resume {} => {
                 return AgentReply::Refused(Note::new("database-not-primary").with("host", &self.me));
@@ -330,8 +334,8 @@ impl Driver {
                 return AgentReply::Refused(Note::new(LEADS).with("host", &self.me));
             }
             AgentRequest::Rest {} => return self.prepare_to_stop(),
-            AgentRequest::Force {} => Order::Force,
-            AgentRequest::Rebuild {} => Order::Rebuild,
+            AgentRequest::Force {} => OperatorCommand::Force,
+            AgentRequest::Rebuild {} => OperatorCommand::Rebuild,
         };
         tracing::warn!(?order, "received an operator command");
         self.step(Event::Ordered(order));
@@ -339,18 +343,18 @@ impl Driver {
     }
 
     fn prepare_to_stop(&mut self) -> AgentReply {
-        self.step(Event::Ordered(Order::Rest));
-        let why = match self.node.needed(clock::now()) {
+        self.step(Event::Ordered(OperatorCommand::PrepareStop));
+        let why = match self.node.stop_blocker(clock::now()) {
             None => return AgentReply::Accepted,
-            Some(StopBlocker::Leads) => LEADS,
-            Some(StopBlocker::UntilRelieved) => AWAITS_RELIEF,
-            Some(StopBlocker::ToTakeOver) => MAY_TAKE_OVER,
+            Some(StopBlocker::HoldsLease) => LEADS,
+            Some(StopBlocker::AwaitsReplacement) => AWAITS_REPLACEMENT,
+            Some(StopBlocker::MayTakeOver) => MAY_TAKE_OVER,
         };
         AgentReply::Refused(Note::new(why).with("host", &self.me))
     }
 
     fn is_last_primary(&self) -> bool {
-        self.node.view().and_then(EtcdFacts::known).is_some_and(|record| record.primary.host == self.me)
+        self.node.view().and_then(EtcdFacts::current_record).is_some_and(|record| record.primary.host == self.me)
     }
 
     /// Why another host should be the primary. The role only goes to one that has every acknowledged write.
@@ -382,7 +386,7 @@ impl Driver {
     /// If this host's service link is down, a replica whose link works. The synchronous one takes over fastest.
     fn connected_successor(&self) -> Option<String> {
         let connected = self.board.links.successors();
-        let record = self.node.view().and_then(EtcdFacts::known);
+        let record = self.node.view().and_then(EtcdFacts::current_record);
         let is_synchronous =
             |host: &&String| record.is_some_and(|it| it.sync.iter().any(|member| member.host == **host));
         connected.iter().find(is_synchronous).or(connected.first()).cloned()
@@ -410,7 +414,7 @@ impl Driver {
             self.board.set_following(status::following(&self.node, &self.observations));
             self.set_canary(primary);
             self.set_writer_epoch(
-                self.node.view().and_then(EtcdFacts::known).filter(|_| primary).map(|record| record.epoch),
+                self.node.view().and_then(EtcdFacts::current_record).filter(|_| primary).map(|record| record.epoch),
             );
             self.set_settled_since(settled.then_some(now));
             let stopped = self.node.local().is_some_and(|local| local.server == Server::Stopped);
@@ -421,7 +425,7 @@ impl Driver {
         let in_maintenance: BTreeSet<String> = self.board.maintenance().hosts.into_iter().map(|m| m.host).collect();
         if in_maintenance != self.in_maintenance {
             self.in_maintenance.clone_from(&in_maintenance);
-            self.step(Event::Resting(in_maintenance));
+            self.step(Event::InMaintenance(in_maintenance));
         }
         let impaired = self.board.impaired_hosts();
         if impaired != self.impaired {
@@ -435,11 +439,11 @@ impl Driver {
         {
             self.last_switchover = now;
             tracing::warn!("{why}; starting a switchover");
-            self.step(Event::Ordered(Order::Switchover { to: self.connected_successor() }));
+            self.step(Event::Ordered(OperatorCommand::Switchover { to: self.connected_successor() }));
         }
         self.etcd_pace.set(self.node.etcd_read_interval());
         self.probe_pace.set(self.node.probe_interval());
-        self.probe_pace.set_commit_wait(self.node.in_vain(now));
+        self.probe_pace.set_commit_wait(self.node.commit_wait(now));
         if now.saturating_sub(self.last_watchdog_ping) >= WATCHDOG_INTERVAL {
             self.last_watchdog_ping = now;
             let _ = sd_notify::notify(&[NotifyState::Watchdog]);

@@ -24,7 +24,7 @@ pub fn start(writer_epoch: WriterEpoch, on_standby: fn(&mut Session) -> Result<(
         loop {
             let since = Instant::now();
             let epoch = *writer_epoch.lock().unwrap_or_else(PoisonError::into_inner);
-            let done = Session::kept(&mut session, SQL_TIMEOUT).and_then(|session| match epoch {
+            let done = Session::reuse_or_open(&mut session, SQL_TIMEOUT).and_then(|session| match epoch {
                 Some(epoch) => lead(session, epoch, &mut known),
                 None => on_standby(session),
             });

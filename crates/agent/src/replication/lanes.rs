@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::mpsc::{RecvTimeoutError, Sender, SyncSender, channel, sync_channel};
 use std::time::Duration;
 
-use failover::{Amendment, Ended, Event, Report, Role, Task};
+use failover::{Event, RecordUpdate, Report, Role, Task, TaskOutcome};
 use host_database::replication::{Tasks, allow_start};
 use host_etcd::EndpointPreference;
 use host_system::clock;
@@ -26,7 +26,7 @@ const FAILURE_DELAY: Duration = Duration::from_millis(100);
 /// A change to the leader key or the record in etcd.
 pub enum StoreWork {
     Claim { record: u64 },
-    Amend(Amendment),
+    Amend(RecordUpdate),
     Release { epoch: u64, lease: Option<u64> },
     Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
 }
@@ -60,7 +60,7 @@ pub fn store_lane(
                 }
                 StoreWork::Amend(amendment) => {
                     let stored = store.amend(&amendment);
-                    inbox.event(Event::Amended(stored));
+                    inbox.event(Event::RecordUpdated(stored));
                 }
                 StoreWork::Release { epoch, lease } => {
                     store.release(epoch, lease);
@@ -103,7 +103,7 @@ pub fn renewal_lane(
                 },
                 Err(trouble) => {
                     tracing::warn!(%trouble, "cannot renew the primary lease");
-                    inbox.event(Event::NotRenewed { gone: trouble.missing() });
+                    inbox.event(Event::NotRenewed { gone: trouble.is_not_found() });
                 }
             }
         }
@@ -122,7 +122,7 @@ pub fn report_lane(
     worker::start("reports", move || {
         while let Ok(ReportUpdate { report, seen, record }) = reports.recv() {
             let stored = store.put_report(&me, &report, seen, record);
-            inbox.event(Event::Told(stored));
+            inbox.event(Event::ReportPublished(stored));
         }
     })?;
     Ok(sender)
@@ -146,25 +146,25 @@ pub fn task_lane(work: Tasks, inbox: &Inbox, probe_pace: &Pace) -> Result<Sender
                 Err(RecvTimeoutError::Disconnected) => return,
             };
             let (ended, error) = run_task(&task, |task| work.run(task));
-            inbox.put(Input::TaskEnded { event: Event::Served { task, ended }, error });
+            inbox.put(Input::TaskEnded { event: Event::TaskEnded { task, ended }, error });
             probe_pace.wake();
         }
     })?;
     Ok(sender)
 }
 
-fn run_task(task: &Task, run: impl FnOnce(&Task) -> Result<(), host_system::Error>) -> (Ended, Option<Note>) {
+fn run_task(task: &Task, run: impl FnOnce(&Task) -> Result<(), host_system::Error>) -> (TaskOutcome, Option<Note>) {
     let since = clock::now();
     let result = run(task);
     let took_ms = clock::now().saturating_sub(since).as_millis();
     let Err(error) = result else {
         tracing::info!(?task, took_ms, "database task completed");
-        return (Ended::Done, None);
+        return (TaskOutcome::Done, None);
     };
     tracing::warn!(?task, %error, took_ms, "database task failed");
     std::thread::sleep(FAILURE_DELAY);
     let is_recovery = matches!(error, host_system::Error::RecoveryFailed(_));
-    (if is_recovery { Ended::RecoveryFailed } else { Ended::Failed }, Some(error.note()))
+    (if is_recovery { TaskOutcome::RecoveryFailed } else { TaskOutcome::Failed }, Some(error.note()))
 }
 
 /// Lets an operator start the server while failover is paused.
@@ -189,7 +189,7 @@ mod tests {
         let (task, since) = (Task::SemiPrimary(true), clock::now());
         let (ended, error) = run_task(&task, |_| Err(host_system::Error::Sql("access denied".into())));
         assert!(clock::now() >= since + FAILURE_DELAY);
-        assert!(ended == Ended::Failed && error.is_some());
-        assert_eq!(run_task(&task, |_| Ok(())), (Ended::Done, None));
+        assert!(ended == TaskOutcome::Failed && error.is_some());
+        assert_eq!(run_task(&task, |_| Ok(())), (TaskOutcome::Done, None));
     }
 }

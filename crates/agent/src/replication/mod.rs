@@ -181,7 +181,7 @@ fn start_copy_server(config: &Replication, site: Site) -> Result<(), Error> {
             };
             let (trust, site) = (trust.clone(), site.clone());
             let spawned = std::thread::Builder::new().name("copy".to_owned()).spawn(move || {
-                if let Err(error) = host_database::replication::give(stream, &trust, &site) {
+                if let Err(error) = host_database::replication::serve_clone(stream, &trust, &site) {
                     tracing::warn!(%error, "cannot send a data copy");
                 }
             });

@@ -1,8 +1,8 @@
 //! Records in the history what the agent does to its server, and why.
 
-use failover::{Ended, Node, NodeState, Task};
+use failover::{Node, NodeState, Task, TaskOutcome};
 use host_database::replication::COMPONENT;
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use wire::Note;
 
 /// Conditions that last, or are retried, are recorded once.
@@ -16,7 +16,7 @@ impl Notices {
     /// Records when clients are blocked although the server keeps running.
     pub fn observe(&mut self, node: &Node) {
         let lacks_lease = node.state() == NodeState::Promoting { waits: "lease" };
-        let fenced = node.breach().or(lacks_lease.then_some("lease"));
+        let fenced = node.guarantee_violation().or(lacks_lease.then_some("lease"));
         if let Some(why) = fenced.filter(|_| self.fenced != fenced) {
             record(Note::new("history-primary-fenced").with("trigger", why));
         }
@@ -31,10 +31,10 @@ impl Notices {
         }
     }
 
-    pub fn task_ended(&mut self, task: &Task, ended: Ended) {
+    pub fn task_ended(&mut self, task: &Task, ended: TaskOutcome) {
         match (task, ended) {
-            (Task::Rebuild(_) | Task::Follow(_), Ended::Done) => self.cloning = false,
-            (Task::RestartLog { .. }, Ended::Done) => record(Note::new("history-log-restarted")),
+            (Task::Rebuild(_) | Task::Follow(_), TaskOutcome::Done) => self.cloning = false,
+            (Task::RestartLog { .. }, TaskOutcome::Done) => record(Note::new("history-log-restarted")),
             _ => {}
         }
     }
@@ -46,5 +46,5 @@ pub fn server_killed(why: &str) {
 
 fn record(note: Note) {
     tracing::warn!(%note, "intervening in the database");
-    notice_repair(Some(COMPONENT), note);
+    record_repair(Some(COMPONENT), note);
 }

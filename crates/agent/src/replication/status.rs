@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use failover::{Ended, EtcdFacts, Node, NodeState, Position, Server, Source, Task};
+use failover::{EtcdFacts, Node, NodeState, Position, Server, Source, Task, TaskOutcome};
 use wire::database::replication as wire_db;
 use wire::{Note, ProbeReport};
 
@@ -136,12 +136,12 @@ impl Observations {
     }
 
     /// Records the outcome of a task on the server.
-    pub fn record_task(&mut self, task: &Task, ended: Ended, error: Option<Note>) {
+    pub fn record_task(&mut self, task: &Task, ended: TaskOutcome, error: Option<Note>) {
         if matches!(task, Task::Follow(_)) && self.joining == Joining::Untried {
             self.joining = Joining::Requested;
         }
         let attempt = match (task, ended) {
-            (Task::Start(_), Ended::RecoveryFailed) => Attempt::Recovery,
+            (Task::Start(_), TaskOutcome::RecoveryFailed) => Attempt::Recovery,
             (Task::Start(_), _) => Attempt::Start,
             (Task::Rebuild(_), _) => Attempt::Copy,
             _ => return,
@@ -201,13 +201,13 @@ pub fn answer(node: &Node, me: &str, observations: &Observations, now: Duration)
 
 /// Whether commits have waited for an acknowledgement for so long that the history counts the database as down.
 pub fn awaits_replica(node: &Node, now: Duration) -> bool {
-    node.in_vain(now) >= BLOCKED_THRESHOLD
+    node.commit_wait(now) >= BLOCKED_THRESHOLD
 }
 
 fn not_primary_reason(node: &Node, leader: Option<&str>, me: &str) -> Note {
     match (node.local().map(|s| &s.server), leader) {
         (_, Some(host)) if host != me => Note::new("agent-other-writes").with("host", host),
-        (Some(Server::Silent), _) => Note::new("database-silent").with("error", "no answer in time"),
+        (Some(Server::Unresponsive), _) => Note::new("database-silent").with("error", "no answer in time"),
         _ => Note::new(wire::code::AGENT_NO_WRITER),
     }
 }
@@ -219,7 +219,7 @@ pub fn follows(node: &Node) -> bool {
 
 /// The replication state in the last probe, given the server's reported lag; `None` if the server was unresponsive.
 pub fn replication_state(node: &Node, lag: Option<Duration>) -> Option<ReplicationState<'_>> {
-    if node.local().is_some_and(|local| local.server == Server::Silent) {
+    if node.local().is_some_and(|local| local.server == Server::Unresponsive) {
         return None;
     }
     Some(match source(node) {
@@ -238,7 +238,7 @@ fn source(node: &Node) -> Option<&Source> {
 
 /// The lease holder, if the record is of its epoch and its log is not broken.
 fn owner(view: &EtcdFacts) -> Option<&str> {
-    let (leader, record) = (view.leader.as_ref()?, view.known()?);
+    let (leader, record) = (view.leader.as_ref()?, view.current_record()?);
     (leader.epoch == record.epoch && record.log_broken_at.is_none()).then_some(leader.host.as_str())
 }
 
@@ -271,7 +271,7 @@ fn gauges(node: &Node, me: &str, observations: &Observations) -> BTreeMap<&'stat
         .as_ref()
         .is_some_and(|(_, why)| [wire_db::ROWS_DIFFER, wire_db::ERRANT, wire_db::SKIPPED].contains(&why.code.as_str()));
     gauges.insert("quorate_replication_diverged", u64::from(diverged));
-    if let Some(record) = node.view().and_then(EtcdFacts::known) {
+    if let Some(record) = node.view().and_then(EtcdFacts::current_record) {
         gauges.insert("quorate_replication_epoch", record.epoch);
         if record.primary.host == me {
             gauges.insert("quorate_replication_synchronous", record.sync.len() as u64);
@@ -305,9 +305,9 @@ pub fn status(node: &Node, me: &str, observations: &Observations, now: Duration)
         pausable: true,
         pinned: node.is_pinned(),
         lease_overdue: node.lease_overdue(now),
-        relievable: node.needed(now) == Some(failover::StopBlocker::UntilRelieved),
+        relievable: node.stop_blocker(now) == Some(failover::StopBlocker::AwaitsReplacement),
         leader: view.and_then(|v| v.leader.as_ref()).map(|l| l.host.clone()),
-        record: view.and_then(EtcdFacts::known).map(|r| wire_db::RecordSummary {
+        record: view.and_then(EtcdFacts::current_record).map(|r| wire_db::RecordSummary {
             paused: r.paused,
             epoch: r.epoch,
             primary: r.primary.host.clone(),
@@ -315,7 +315,7 @@ pub fn status(node: &Node, me: &str, observations: &Observations, now: Duration)
         }),
         server: server(node, observations),
         trouble: service_error(node, me, observations),
-        writes_stalled: node.in_vain(now) >= STALLED_THRESHOLD,
+        writes_stalled: node.commit_wait(now) >= STALLED_THRESHOLD,
         ..wire_db::Status::default()
     }
 }
@@ -327,13 +327,14 @@ fn service_error(node: &Node, me: &str, observations: &Observations) -> Option<N
     {
         return Some(Note::new(wire_db::ROLLED_BACK).with("ahead", ahead));
     }
-    match node.obstacle() {
+    match node.sync_blocker() {
         Some("log-filtered") => return Some(Note::new("replication-log-filtered")),
         Some("foreign-replica") => return Some(Note::new("replication-foreign-replica")),
         Some("settings") => return Some(Note::new("replication-settings-changed")),
         _ => {}
     }
-    if let Some(record) = node.view().and_then(EtcdFacts::known).filter(|record| record.log_broken_at.is_some())
+    if let Some(record) =
+        node.view().and_then(EtcdFacts::current_record).filter(|record| record.log_broken_at.is_some())
         && (record.primary.host != me || observations.failed.is_none())
     {
         return Some(Note::new("replication-log-broken").with("host", &record.primary.host));
@@ -345,7 +346,7 @@ fn service_error(node: &Node, me: &str, observations: &Observations) -> Option<N
     let retries_copy = matches!(node.state(), NodeState::Following { waits: Some("rebuild") });
     // A failed start is what the clone repairs. The notes of the other failures already mention the clone.
     let explains_copy = retries_copy && matches!(observations.failed, Some((Attempt::Copy | Attempt::Recovery, _)));
-    if let Some(source) = node.copies_from().filter(|_| !explains_copy) {
+    if let Some(source) = node.clone_source().filter(|_| !explains_copy) {
         return Some(Note::new(wire::COPYING).with("leader", source));
     }
     let Some((attempt, error)) = &observations.failed else { return observations.replication_error(node) };
@@ -426,7 +427,7 @@ mod tests {
         let mut observations =
             Observations { awaited: Some((Position::default(), Duration::ZERO)), ..Observations::default() };
         let mut follow = |ms| {
-            observations.record_task(&Task::Follow("a".to_owned()), Ended::Done, None);
+            observations.record_task(&Task::Follow("a".to_owned()), TaskOutcome::Done, None);
             observations.record_probe(Duration::from_millis(ms), ReplicationState::From("a"), None);
             observations.may_be_refused()
         };

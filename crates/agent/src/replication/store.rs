@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use failover::{Amendment, EtcdFacts, Leader, Report, Stored};
+use failover::{EtcdFacts, Leader, RecordUpdate, Report, WriteOutcome};
 use host_etcd::{Access, Change, Client, Compare, EndpointPreference, EtcdError, Range, Swap, Txn};
 use serde::{Deserialize, Serialize};
 
@@ -40,7 +40,7 @@ pub struct Store {
 /// The outcome of a claim on the leader key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Claim {
-    pub stored: Stored,
+    pub stored: WriteOutcome,
     /// The lease that the leader key is attached to.
     pub lease: u64,
 }
@@ -60,7 +60,7 @@ impl Store {
     fn client(&mut self) -> Result<&Client, EtcdError> {
         match &mut self.client {
             Some(client) => Ok(client),
-            none => Ok(none.insert(Client::beside(&self.access, &self.endpoint_order)?)),
+            none => Ok(none.insert(Client::with_preference(&self.access, &self.endpoint_order)?)),
         }
     }
 
@@ -73,7 +73,7 @@ impl Store {
     pub fn view(&mut self) -> Result<EtcdFacts, EtcdError> {
         let range = self.client()?.range(PREFIX, Instant::now() + READ_TIMEOUT)?;
         self.cluster.clone_from(&range.cluster);
-        parse(&range).map_err(|key| EtcdError::Silent(format!("cannot parse the value of etcd key {key}")))
+        parse(&range).map_err(|key| EtcdError::Indeterminate(format!("cannot parse the value of etcd key {key}")))
     }
 
     /// Creates the leader key, if none exists and the record is still at revision `seen`. The lease's TTL starts before
@@ -84,7 +84,7 @@ impl Store {
             Compare::Modified { key: RECORD.to_owned(), revision: seen },
         ];
         let claim = self.put_leader(host, ttl, compares);
-        if claim.stored == Stored::Unknown {
+        if claim.stored == WriteOutcome::Unknown {
             // Revoke the lease, so that a claim that is still in flight cannot succeed.
             self.revoke(claim.lease);
         }
@@ -94,7 +94,7 @@ impl Store {
     /// Moves this host's leader key to a new lease, and returns that lease. The epoch does not change.
     pub fn replace_lease(&mut self, host: &str, epoch: u64, ttl: Duration) -> Option<u64> {
         let claim = self.put_leader(host, ttl, vec![Compare::Created { key: LEADER.to_owned(), revision: epoch }]);
-        matches!(claim.stored, Stored::Done(_)).then_some(claim.lease)
+        matches!(claim.stored, WriteOutcome::Done(_)).then_some(claim.lease)
     }
 
     fn put_leader(&mut self, host: &str, ttl: Duration, compares: Vec<Compare>) -> Claim {
@@ -104,27 +104,27 @@ impl Store {
             Ok(lease) => lease,
             Err(trouble) => {
                 tracing::warn!(%trouble, "cannot obtain a lease from etcd");
-                return Claim { stored: Stored::Refused, lease: 0 };
+                return Claim { stored: WriteOutcome::Refused, lease: 0 };
             }
         };
         let value = json(&LeaderValue { host: host.to_owned() });
         let txn = Txn { compares, changes: vec![Change::Put { key: LEADER.to_owned(), value, lease: Some(lease) }] };
         let stored = self.change(&txn, deadline);
-        if stored == Stored::Refused {
+        if stored == WriteOutcome::Refused {
             self.revoke(lease);
         }
         Claim { stored, lease }
     }
 
     /// Changes the record.
-    pub fn amend(&mut self, amendment: &Amendment) -> Stored {
+    pub fn amend(&mut self, amendment: &RecordUpdate) -> WriteOutcome {
         let txn = amendment_txn(amendment);
         self.change(&txn, Instant::now() + WRITE_TIMEOUT)
     }
 
     /// Writes a host's report if the previous one is still at revision `seen`. With `record`, the record must also be
     /// at that revision.
-    pub fn put_report(&mut self, host: &str, report: &Report, seen: u64, record: Option<u64>) -> Stored {
+    pub fn put_report(&mut self, host: &str, report: &Report, seen: u64, record: Option<u64>) -> WriteOutcome {
         let key = format!("{HOSTS}{host}");
         let mut compares = vec![Compare::Modified { key: key.clone(), revision: seen }];
         compares.extend(record.map(|revision| Compare::Modified { key: RECORD.to_owned(), revision }));
@@ -145,7 +145,7 @@ impl Store {
 
     /// Deletes another host's leader key, unless one of these reports has changed.
     pub fn depose(&mut self, epoch: u64, unchanged: &BTreeMap<String, u64>) {
-        if let Stored::Done(_) = self.change(&leader_deletion(epoch, unchanged), Instant::now() + WRITE_TIMEOUT) {
+        if let WriteOutcome::Done(_) = self.change(&leader_deletion(epoch, unchanged), Instant::now() + WRITE_TIMEOUT) {
             tracing::warn!(epoch, "deposed the primary, which sent no heartbeat for the duration of its lease");
         }
     }
@@ -161,13 +161,13 @@ impl Store {
         }
     }
 
-    fn change(&mut self, txn: &Txn, deadline: Instant) -> Stored {
+    fn change(&mut self, txn: &Txn, deadline: Instant) -> WriteOutcome {
         match self.client().and_then(|client| client.txn(txn, deadline)) {
-            Ok(Swap::Done(revision)) => Stored::Done(revision),
-            Ok(Swap::Changed) => Stored::Refused,
+            Ok(Swap::Done(revision)) => WriteOutcome::Done(revision),
+            Ok(Swap::Changed) => WriteOutcome::Refused,
             Err(trouble) => {
                 tracing::warn!(%trouble, "cannot update the replication state in etcd");
-                if trouble.untouched() { Stored::Refused } else { Stored::Unknown }
+                if trouble.is_not_applied() { WriteOutcome::Refused } else { WriteOutcome::Unknown }
             }
         }
     }
@@ -187,7 +187,7 @@ fn leader_deletion(epoch: u64, unchanged: &BTreeMap<String, u64>) -> Txn {
     Txn { compares, changes: vec![Change::Delete { key: LEADER.to_owned() }] }
 }
 
-fn amendment_txn(Amendment { record, seen, epoch, unchanged }: &Amendment) -> Txn {
+fn amendment_txn(RecordUpdate { record, expected_revision: seen, epoch, unchanged }: &RecordUpdate) -> Txn {
     let mut compares = vec![
         Compare::Modified { key: RECORD.to_owned(), revision: *seen },
         Compare::Created { key: LEADER.to_owned(), revision: epoch.unwrap_or(0) },
@@ -221,7 +221,7 @@ fn parse(range: &Range) -> Result<EtcdFacts, String> {
 
 #[cfg(test)]
 mod tests {
-    use failover::{Place, Position, Record};
+    use failover::{DataDirectory, Position, Record};
     use host_etcd::Entry;
 
     use super::*;
@@ -229,7 +229,7 @@ mod tests {
     fn record() -> Record {
         Record {
             epoch: 7,
-            primary: Place { host: "a".into(), data: "d".into() },
+            primary: DataDirectory { host: "a".into(), data: "d".into() },
             lineage: 7,
             begins: Position::at(1, 4),
             sync: vec![],
@@ -286,7 +286,7 @@ mod tests {
     #[test]
     fn an_amendment_compares_the_record_the_epoch_and_the_reports() {
         let unchanged = [("b".to_owned(), 0), ("c".to_owned(), 5)].into();
-        let txn = amendment_txn(&Amendment { record: record(), seen: 9, epoch: Some(7), unchanged });
+        let txn = amendment_txn(&RecordUpdate { record: record(), expected_revision: 9, epoch: Some(7), unchanged });
         let modified = |key: &str, revision| Compare::Modified { key: format!("quorate/database/{key}"), revision };
         assert_eq!(
             txn.compares,
@@ -297,7 +297,8 @@ mod tests {
                 modified("hosts/c", 5),
             ]
         );
-        let forced = amendment_txn(&Amendment { record: record(), seen: 9, epoch: None, unchanged: [].into() });
+        let forced =
+            amendment_txn(&RecordUpdate { record: record(), expected_revision: 9, epoch: None, unchanged: [].into() });
         assert_eq!(forced.compares[1], Compare::Created { key: LEADER.into(), revision: 0 });
     }
 }

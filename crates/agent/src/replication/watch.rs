@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
 
-use failover::{Event, Order, Server};
+use failover::{Event, OperatorCommand, Server};
 use host_database::mariadb::{Session, orphans};
 use host_database::replication::{
     COMPONENT, Inspection, Inspector, Site, close_dead_connections, close_stale_connections,
@@ -88,7 +88,7 @@ pub fn store(mut store: Store, inbox: Inbox, pace: Pace, wakeups: Receiver<()>) 
     worker::start("store-view", move || {
         let (mut is_reachable, mut flag_seen, mut last) = (true, None, None);
         loop {
-            let asked = clock::now();
+            let as_of = clock::now();
             match store.view() {
                 Ok(view) => {
                     if !is_reachable {
@@ -99,7 +99,7 @@ pub fn store(mut store: Store, inbox: Inbox, pace: Pace, wakeups: Receiver<()>) 
                     restart_if_restored(last.as_ref(), &seen);
                     last = Some(seen);
                     let exists = view.record.is_some();
-                    inbox.event(Event::EtcdFacts { view, asked });
+                    inbox.event(Event::EtcdFacts { view, as_of });
                     check_bootstrap_flag(exists, &mut flag_seen, &inbox);
                 }
                 Err(trouble) => {
@@ -109,7 +109,7 @@ pub fn store(mut store: Store, inbox: Inbox, pace: Pace, wakeups: Receiver<()>) 
                     is_reachable = false;
                 }
             }
-            pace.wait(&wakeups, asked);
+            pace.wait(&wakeups, as_of);
         }
     })
 }
@@ -131,7 +131,7 @@ fn check_bootstrap_flag(exists: bool, flag_seen: &mut Option<SystemTime>, inbox:
         let _ = std::fs::remove_file(flag);
     } else if *flag_seen != Some(written) && written.elapsed().unwrap_or_default() < MAX_BOOTSTRAP_FLAG_AGE {
         *flag_seen = Some(written);
-        inbox.event(Event::Ordered(Order::Found));
+        inbox.event(Event::Ordered(OperatorCommand::Bootstrap));
     }
 }
 
@@ -141,7 +141,9 @@ pub fn orphans() -> Result<(), Error> {
         let mut kept = None;
         loop {
             std::thread::sleep(RECONNECT_INTERVAL);
-            if Session::kept(&mut kept, SWEEP_INTERVAL).and_then(|session| orphans::close(session, COMPONENT)).is_err()
+            if Session::reuse_or_open(&mut kept, SWEEP_INTERVAL)
+                .and_then(|session| orphans::close(session, COMPONENT))
+                .is_err()
             {
                 kept = None;
             }
@@ -184,7 +186,7 @@ pub fn server(
         let (mut handled, mut progress, mut answered) = (0, Progress::default(), clock::now());
         let (mut logged, mut client_commit) = (0, Duration::ZERO);
         loop {
-            let asked = clock::now();
+            let as_of = clock::now();
             let reconnect = pace.should_reconnect(&mut handled);
             if reconnect {
                 close_stale_replicas(site.replication_port);
@@ -201,7 +203,7 @@ pub fn server(
                 (up.canary, answered, can_finish) = (canary.can_commit(now), now, !up.out_of_space);
             }
             let progresses = progress.observe(now, canary.committed().unwrap_or(answered), bytes_written(&site.unit));
-            let commits = commits_while_silent(&local.server, asked, canary.committed());
+            let commits = commits_while_silent(&local.server, as_of, canary.committed());
             local.busy = canary.waits_for_lock(now) || ((progresses || commits) && can_finish);
             let blocked =
                 canary.committed().filter(|at| now >= client_commit.max(*at) + BLOCKED_THRESHOLD).and_then(|_| {
@@ -213,20 +215,20 @@ pub fn server(
                     }
                 });
             inbox.put(Input::ServerFacts {
-                event: Event::ServerFacts { local, asked },
+                event: Event::ServerFacts { local, as_of },
                 lag,
                 halted,
                 blocked,
                 client_committed,
             });
-            pace.wait(&wakeups, asked);
+            pace.wait(&wakeups, as_of);
         }
     })
 }
 
-/// A long `PURGE BINARY LOGS` blocks the inspection that began at `asked`, but not commits.
-fn commits_while_silent(server: &Server, asked: Duration, last_commit: Option<Duration>) -> bool {
-    *server == Server::Silent && last_commit.is_some_and(|at| at >= asked)
+/// A long `PURGE BINARY LOGS` blocks the inspection that began at `as_of`, but not commits.
+fn commits_while_silent(server: &Server, as_of: Duration, last_commit: Option<Duration>) -> bool {
+    *server == Server::Unresponsive && last_commit.is_some_and(|at| at >= as_of)
 }
 
 /// Commits may be waiting for a replica that vanished without closing its connection. When it reconnects, MariaDB would
@@ -249,7 +251,7 @@ mod tests {
     #[test]
     fn only_a_commit_during_a_failed_inspection_excuses_it() {
         let at = Duration::from_secs;
-        let excused = |last_commit| commits_while_silent(&Server::Silent, at(5), last_commit);
+        let excused = |last_commit| commits_while_silent(&Server::Unresponsive, at(5), last_commit);
         assert_eq!([Some(at(6)), Some(at(4)), None].map(excused), [true, false, false]);
     }
 

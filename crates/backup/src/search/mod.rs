@@ -14,7 +14,7 @@ use wire::backup::{FoundStatement, ListedBackup, Period, SearchFilter, SearchRes
 use self::events::{Query, Scanner, Transaction};
 use self::statement::{Object, Statement};
 use crate::window::{Gtid, GtidPosition, is_past, position_text};
-use crate::{Binlog, Own, replay};
+use crate::{Binlog, Ownership, replay};
 
 /// Keeps the result well within one message from a host.
 pub const MAX_MATCHES: usize = 1000;
@@ -62,13 +62,13 @@ fn keep_latest(matches: &mut Matches, limit: usize) {
 /// One search. The caller reads each of [`Search::order`] for as long as it [is needed](Search::needs).
 pub struct Search<'s> {
     filter: &'s SearchFilter,
-    own: Own<'s>,
+    own: Ownership<'s>,
     matches: Matches,
     searched: Vec<Period>,
 }
 
 impl<'s> Search<'s> {
-    pub fn new(filter: &'s SearchFilter, own: Own<'s>) -> Self {
+    pub fn new(filter: &'s SearchFilter, own: Ownership<'s>) -> Self {
         Self { filter, own, matches: Matches::new(), searched: vec![] }
     }
 
@@ -165,7 +165,13 @@ fn matching(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
 }
 
 /// The latest backup of the statement's cluster that precedes it, and whose logs reach it without a gap.
-fn base_backup(key: &Key, until: &Until, own: Own<'_>, backups: &[ListedBackup], logs: &[Binlog]) -> Option<String> {
+fn base_backup(
+    key: &Key,
+    until: &Until,
+    own: Ownership<'_>,
+    backups: &[ListedBackup],
+    logs: &[Binlog],
+) -> Option<String> {
     let usable = |backup: &&ListedBackup| {
         let record = &backup.record;
         let precedes = record.ended_s <= key.at_s && !is_past(record, until);

@@ -7,7 +7,7 @@ use super::*;
 use crate::window::{FORMAT, GTID, GTID_LIST, HEADER, MAGIC};
 use crate::{BinlogFilter, Position, Window, latest, parse_until};
 
-const OWN: Own<'static> = Own { cluster: Some("this"), unproven: false };
+const OWN: Ownership<'static> = Ownership { cluster: Some("this"), unproven: false };
 const ALL: SearchFilter = SearchFilter { schema: None, table: None, since_s: None, before_s: None, limit: 100 };
 
 /// Its checksum is text, which would become part of a name if it were not removed.

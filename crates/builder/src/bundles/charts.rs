@@ -6,7 +6,7 @@ use std::fs::File;
 use std::io::Read;
 
 use bundle::archive::read_limited;
-use bundle::unreadable;
+use bundle::read_error;
 use flate2::read::MultiGzDecoder;
 use net::oci::{self, Descriptor, Manifest};
 use serde::{Deserialize, Serialize};
@@ -180,7 +180,7 @@ pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> R
         }
         (None, None, None) => {
             let path = into.resolve_path(from);
-            File::open(&path).and_then(|file| read_limited(MAX_CHART_BYTES, file)).map_err(unreadable(&path))?
+            File::open(&path).and_then(|file| read_limited(MAX_CHART_BYTES, file)).map_err(read_error(&path))?
         }
         _ => return Err(Note::new("bundle-chart-keys")),
     };
@@ -194,7 +194,8 @@ pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> R
     }
     let (blob, file) = (into.add_bytes(&packed)?, format!("{}-{}.tgz", listed.name, listed.version));
     let config = Descriptor::new(CONFIG, into.add_bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
-    let manifest = into.store_blob(&Manifest::of(config, vec![Descriptor::new(CONTENT, blob.clone())]).bytes())?;
+    let manifest =
+        into.store_blob(&Manifest::for_image(config, vec![Descriptor::new(CONTENT, blob.clone())]).bytes())?;
     into.register_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST, manifest))?;
     into.register_file(format!("{CHARTS}{file}"), blob.clone())?;
     Ok(IndexEntry { urls: vec![file], digest: Some(blob.0.hex().to_owned()), ..listed })

@@ -57,7 +57,7 @@ impl<'o> Client<'o> {
         let (server, mut backoff) = (url.origin().ascii_serialization(), Backoff::default());
         loop {
             let response = self.downloader.request(method, url.clone(), headers, self.login.clone());
-            let response = response.map_err(|error| match TlsFailure::of(&error) {
+            let response = response.map_err(|error| match TlsFailure::from_io_error(&error) {
                 Some(tls) => Note::new("bundle-download-tls").with("error", &tls.0).with("cause", tls.cause()),
                 None => download_error(&error),
             })?;

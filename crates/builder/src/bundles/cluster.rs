@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use components::At;
+use components::HostFacts;
 use model::{Cluster, Engines};
 use wire::{Facts, Resource};
 
@@ -79,7 +79,7 @@ fn packages(cluster: &Cluster) -> BTreeSet<String> {
                 let declared = component.descriptor().packages.iter();
                 let needed = declared.filter(|package| package.only_for.is_none_or(|needs| needs(cluster)));
                 names.extend(needed.map(|package| package.name.to_owned()));
-                for resource in component.desired(At { cluster, host, facts: &facts }) {
+                for resource in component.desired(HostFacts { cluster, host, facts: &facts }) {
                     if let Resource::Package { name, .. } = resource {
                         names.insert(name);
                     }

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use bundle::{MAX_ITEMS, unreadable};
+use bundle::{MAX_ITEMS, read_error};
 use net::hash;
 use net::oci::Descriptor;
 use wire::Note;
@@ -65,7 +65,7 @@ impl Collector<'_> {
             match pull(self, &mut open(&copy, plain).with_upstream(&image.registry)) {
                 Err(why) if !crate::bundles::is_fatal(&why) => {
                     let note = Note::new("bundle-mirror-failed").with("mirror", copy.registry);
-                    (options.warns)(note.with("registry", &image.registry).with_note("why", &why));
+                    (options.on_warning)(note.with("registry", &image.registry).with_note("why", &why));
                 }
                 result => return result,
             }
@@ -75,7 +75,7 @@ impl Collector<'_> {
 
     /// Includes a blob that need not be fetched, because the previous bundle or this one already has it.
     pub fn reuse_blob(&mut self, digest: &Digest) -> Option<Blob> {
-        let before = self.options.former.and_then(|former| former.catalogue.sizes.get(digest)).copied();
+        let before = self.options.previous.and_then(|former| former.catalogue.sizes.get(digest)).copied();
         let size = before.or_else(|| self.writer.size(digest))?;
         if before.is_some() { &mut self.left_out } else { &mut self.stored }.insert(digest.clone());
         Some((digest.clone(), size))
@@ -83,7 +83,7 @@ impl Collector<'_> {
 
     /// Stores a blob even if the previous bundle has it, as for manifests.
     pub fn store_blob(&mut self, bytes: &[u8]) -> Result<Blob, Note> {
-        let blob = (hash::of(bytes), bytes.len() as u64);
+        let blob = (hash::digest_bytes(bytes), bytes.len() as u64);
         if self.writer.size(&blob.0).is_none() {
             self.writer.add(&mut &*bytes)?.map_err(write_error)?;
         }
@@ -92,12 +92,12 @@ impl Collector<'_> {
     }
 
     pub fn add_bytes(&mut self, bytes: &[u8]) -> Result<Blob, Note> {
-        self.reuse_blob(&hash::of(bytes)).map_or_else(|| self.store_blob(bytes), Ok)
+        self.reuse_blob(&hash::digest_bytes(bytes)).map_or_else(|| self.store_blob(bytes), Ok)
     }
 
     /// `path` is only for error messages.
     pub fn add_stream(&mut self, from: &mut dyn Read, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
-        let blob = self.writer.add(from)?.map_err(unreadable(path))?;
+        let blob = self.writer.add(from)?.map_err(read_error(path))?;
         match expected {
             Some(expected) if *expected != blob.0 => Err(digest_mismatch(expected, &blob.0)),
             _ => Ok(self.reuse_blob(&blob.0).unwrap_or(blob)),
@@ -105,9 +105,9 @@ impl Collector<'_> {
     }
 
     pub fn add_file(&mut self, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
-        let open = || File::open(path).map_err(unreadable(path));
+        let open = || File::open(path).map_err(read_error(path));
         if self.hashes_before_copy {
-            let (found, _) = hash::digest_reader(&mut open()?).map_err(unreadable(path))?;
+            let (found, _) = hash::digest_reader(&mut open()?).map_err(read_error(path))?;
             if let Some(blob) =
                 expected.is_none_or(|expected| *expected == found).then(|| self.reuse_blob(&found)).flatten()
             {
@@ -176,6 +176,6 @@ impl Collector<'_> {
 }
 
 pub fn verify_digest(bytes: Vec<u8>, expected: Option<&Digest>) -> Result<Vec<u8>, Note> {
-    let found = hash::of(&bytes);
+    let found = hash::digest_bytes(&bytes);
     expected.filter(|expected| **expected != found).map_or(Ok(bytes), |expected| Err(digest_mismatch(expected, &found)))
 }

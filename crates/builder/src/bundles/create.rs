@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use bundle::archive::{INDEX, LAYOUT, SIGNATURE};
 use bundle::parts::Parts;
-use bundle::{Bundle, LEFT_OUT, Signature, unreadable};
+use bundle::{Bundle, LEFT_OUT, Signature, read_error};
 use engine_image::Key;
 use net::oci::{self, Descriptor, Manifest};
 use wire::{Architecture, Note, code};
@@ -56,8 +56,10 @@ fn build(options: &CreateOptions<'_>, failed: &mut ItemErrors) -> Result<Bundle,
     }
     platforms::check(&options.recipe.platforms)?;
     platforms::check(&options.recipe.platform.helm_for)?;
-    if options.recipe.platform != PlatformSources::default() && options.cluster.and_then(Platform::of).is_none() {
-        (options.warns)(Note::new("bundle-platform-unused"));
+    if options.recipe.platform != PlatformSources::default()
+        && options.cluster.and_then(Platform::for_cluster).is_none()
+    {
+        (options.on_warning)(Note::new("bundle-platform-unused"));
     }
     let mirrors = Mirror::parse_all(&options.recipe.registry_mirrors)?;
     let output = options.output;
@@ -65,7 +67,7 @@ fn build(options: &CreateOptions<'_>, failed: &mut ItemErrors) -> Result<Bundle,
     if output.as_os_str().as_encoded_bytes().ends_with(b"/") || folder.is_some_and(|folder| !folder.is_dir()) {
         return Err(Note::new(code::BUNDLE_NO_PLACE).with("path", output.display()));
     }
-    if options.former.is_some_and(|former| former.signer != signer::of(options.key.pair())) {
+    if options.previous.is_some_and(|former| former.signer != signer::signer_string(options.key.pair())) {
         return Err(Note::new(code::BUNDLE_FORMER_SIGNER));
     }
     let name = output.file_name().filter(|_| Parts::find(output).is_err() && !output.exists());
@@ -102,7 +104,7 @@ fn collector<'o>(
     let own = format!("linux/{}", Architecture::NATIVE.debian());
     let mut into = Collector {
         options,
-        client: Client::new(options.warns),
+        client: Client::new(options.on_warning),
         mirrors,
         work: work.to_owned(),
         platforms: if options.recipe.platforms.is_empty() {
@@ -110,7 +112,7 @@ fn collector<'o>(
         } else {
             options.recipe.platforms.iter().map(|name| oci::platform(name)).collect()
         },
-        hashes_before_copy: options.former.is_some() || !writer.is_empty(),
+        hashes_before_copy: options.previous.is_some() || !writer.is_empty(),
         writer,
         stored: BTreeSet::new(),
         left_out: BTreeSet::new(),
@@ -118,18 +120,18 @@ fn collector<'o>(
         files: BTreeMap::new(),
     };
     if let Some(path) = options.recipe.authorities.as_ref().map(|path| into.resolve_path(path)) {
-        into.client.trust(&fs::read(&path).map_err(unreadable(&path))?);
+        into.client.trust(&fs::read(&path).map_err(read_error(&path))?);
     }
     Ok(into)
 }
 
 fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
-    let CreateOptions { recipe, begins, .. } = into.options;
+    let CreateOptions { recipe, on_item: begins, .. } = into.options;
     let begin = |what: &str| begins(&redact_url(what));
     let lists =
         [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len(), recipe.kubernetes.len()];
     if lists == [0; 5] && recipe.packages.is_none() && recipe.engines.is_empty() {
-        (into.options.warns)(Note::new("bundle-of-nothing"));
+        (into.options.on_warning)(Note::new("bundle-of-nothing"));
     }
     let mut wanted = recipe.images.clone();
     for release in &recipe.kubernetes {
@@ -144,7 +146,7 @@ fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note
             failed.record(&what, upstream::add(into, project, version, release.upstream.from.as_deref()))?;
         }
     }
-    let platform = into.options.cluster.and_then(Platform::of);
+    let platform = into.options.cluster.and_then(Platform::for_cluster);
     if let Some(platform) = platform {
         begin(&platform.title());
         for image in failed.record(&platform.title(), release::add(into, platform))?.into_iter().flatten() {
@@ -188,7 +190,7 @@ fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note
 }
 
 fn collect_packages(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
-    let CreateOptions { recipe, begins, .. } = into.options;
+    let CreateOptions { recipe, on_item: begins, .. } = into.options;
     let mut listed = Vec::new();
     let mut wanted = recipe.packages.clone().unwrap_or_default();
     if !recipe.kubernetes.is_empty() && into.options.cluster.is_none_or(cluster::uses_package_repository) {
@@ -239,12 +241,12 @@ fn fetch_packages(
 }
 
 fn write_index(mut into: Collector<'_>) -> Result<Parts, Note> {
-    let CreateOptions { recipe, key, now_s, former, .. } = into.options;
+    let CreateOptions { recipe, key, now_s, previous: former, .. } = into.options;
     let file = |(path, blob): (&String, &_)| {
         Descriptor::new("application/octet-stream", Clone::clone(blob)).with(oci::TITLE, path)
     };
     let layers = into.files.iter().map(file).collect();
-    let files = Manifest::of(Descriptor::new(oci::FILES, into.store_blob(b"{}")?), layers).bytes();
+    let files = Manifest::for_image(Descriptor::new(oci::FILES, into.store_blob(b"{}")?), layers).bytes();
     let files = Descriptor::new(oci::MANIFEST, into.store_blob(&files)?);
     let images = std::mem::take(&mut into.images).into_iter().map(|(name, image)| image.with(oci::NAME, &name));
     let annotations = [
@@ -270,7 +272,8 @@ pub(crate) fn sign(
     index: &[u8],
     key: &Key,
 ) -> std::io::Result<Parts> {
-    let signature = Signature { signer: signer::of(key.pair()), signature: signer::sign_index(key.pair(), index) };
+    let signature =
+        Signature { signer: signer::signer_string(key.pair()), signature: signer::sign_index(key.pair(), index) };
     let signature = serde_json::to_vec(&signature)?;
     writer.finish(stored, &[(LAYOUT, br#"{"imageLayoutVersion":"1.0.0"}"#), (INDEX, index), (SIGNATURE, &signature)])
 }

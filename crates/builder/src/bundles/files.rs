@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-use bundle::unreadable;
+use bundle::read_error;
 use percent_encoding::percent_decode_str;
 use wire::Note;
 use wire::registry::{Digest, FILES};
@@ -46,7 +46,7 @@ fn add_local(
     ancestors: &mut Vec<(u64, u64)>,
 ) -> Result<(), Note> {
     let identity = |path: &Path| fs::metadata(path).map(|file| (file.dev(), file.ino()));
-    let (file, this) = fs::metadata(from).and_then(|file| Ok((file, identity(from)?))).map_err(unreadable(from))?;
+    let (file, this) = fs::metadata(from).and_then(|file| Ok((file, identity(from)?))).map_err(read_error(from))?;
     // The bundle would hold itself.
     if identity(&into.work).is_ok_and(|work| work == this) {
         return Ok(());
@@ -63,10 +63,10 @@ fn add_local(
     }
     let names =
         fs::read_dir(from).and_then(|all| all.map(|entry| Ok(entry?.file_name())).collect::<Result<Vec<_>, _>>());
-    let mut names = names.map_err(unreadable(from))?;
+    let mut names = names.map_err(read_error(from))?;
     names.sort();
     if names.is_empty() && ancestors.is_empty() {
-        (into.options.warns)(Note::new("bundle-empty-directory").with("path", from.display()));
+        (into.options.on_warning)(Note::new("bundle-empty-directory").with("path", from.display()));
     }
     ancestors.push(this);
     for name in names {

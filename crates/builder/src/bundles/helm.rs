@@ -2,7 +2,7 @@
 
 use std::{fs, io};
 
-use bundle::unreadable;
+use bundle::read_error;
 use net::web::BasicLogin;
 use serde::Deserialize;
 use url::Url;
@@ -33,7 +33,7 @@ fn saved_repositories(into: &Collector<'_>) -> Vec<SavedRepository> {
     };
     if file.is_none() {
         // The parser's message is omitted, because it could quote a password.
-        (into.options.warns)(Note::new("bundle-helm-config").with("path", path.display()));
+        (into.options.on_warning)(Note::new("bundle-helm-config").with("path", path.display()));
     }
     file.unwrap_or_default().repositories.unwrap_or_default()
 }
@@ -62,7 +62,7 @@ pub fn client_for<'o>(into: &Collector<'o>, url: &str) -> Result<(Client<'o>, Ur
             match fs::read(&path) {
                 Ok(pem) => client.trust(&pem),
                 // The system or the recipe may trust the server anyway.
-                Err(error) => (into.options.warns)(unreadable(path.as_ref())(error)),
+                Err(error) => (into.options.on_warning)(read_error(path.as_ref())(error)),
             }
         }
     }

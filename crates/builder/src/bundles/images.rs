@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use bundle::archive::{self, Entry, read_limited};
 use bundle::parts::Parts;
-use bundle::unreadable;
+use bundle::read_error;
 use net::hash;
 use net::oci::{self, Descriptor, Manifest, Platform};
 use wire::Note;
@@ -28,7 +28,7 @@ fn manifest_path(into: &Collector<'_>, digest: &Digest) -> PathBuf {
 
 /// A manifest from this run, an interrupted run or the previous bundle.
 fn cached_manifest(into: &Collector<'_>, digest: &Digest) -> Option<Vec<u8>> {
-    let previous = || read_limited(oci::LONGEST, into.options.former?.blob(digest)?).ok();
+    let previous = || read_limited(oci::MAX_MANIFEST_BYTES, into.options.previous?.blob(digest)?).ok();
     let bytes = into.writer.read(digest).or_else(previous).or_else(|| fs::read(manifest_path(into, digest)).ok())?;
     verify_digest(bytes, Some(digest)).ok()
 }
@@ -41,9 +41,10 @@ pub fn resolve(into: &Collector<'_>, from: &mut Repository<'_>, reference: &Refe
         return Ok(bytes);
     }
     let path = format!("manifests/{which}");
-    let bytes = into.fetch(&mut |headers| from.get(&path, headers), reference.digest.as_ref(), oci::LONGEST)?;
+    let bytes =
+        into.fetch(&mut |headers| from.get(&path, headers), reference.digest.as_ref(), oci::MAX_MANIFEST_BYTES)?;
     // The archive does not keep the original manifest of a chart.
-    fs::write(manifest_path(into, &hash::of(&bytes)), &bytes).map_err(write_error)?;
+    fs::write(manifest_path(into, &hash::digest_bytes(&bytes)), &bytes).map_err(write_error)?;
     Ok(bytes)
 }
 
@@ -76,7 +77,7 @@ fn compare_platforms(into: &Collector<'_>, name: &str, top: &Descriptor) {
     let missing: Vec<_> =
         into.platforms.iter().filter(|name| !has.iter().any(|platform| platform.is(name))).cloned().collect();
     if !has.is_empty() && !missing.is_empty() {
-        (into.options.warns)(
+        (into.options.on_warning)(
             Note::new("bundle-item")
                 .with("item", name)
                 .with_note("why", &oci::missing_platform_error(&missing, has.iter())),
@@ -94,7 +95,7 @@ impl Layout {
         if path.is_dir() {
             return Ok(Self::Directory(path.to_owned()));
         }
-        let parts = Parts::find(path).map_err(unreadable(path))?;
+        let parts = Parts::find(path).map_err(read_error(path))?;
         let entries = archive::entries(&parts).map_while(Result::ok).filter(|entry| entry.kind.is_file());
         let entries = entries.map(|entry| (entry.name.clone(), entry)).collect();
         Ok(Self::Archive(parts, entries))
@@ -114,33 +115,37 @@ impl Layout {
 pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
     let (reference, path) = (Reference::parse(&archive.name)?, into.resolve_path(&archive.from));
     let layout = Layout::at(&path)?;
-    let index = layout.open(archive::INDEX).and_then(|index| read_limited(oci::LONGEST_LIST, index));
+    let index = layout.open(archive::INDEX).and_then(|index| read_limited(oci::MAX_INDEX_BYTES, index));
     let all = Manifest::read(&index.map_err(|_| Note::new("bundle-no-layout"))?)?.manifests.unwrap_or_default();
     let named = |text: &str| Reference::parse(text).as_ref() == Ok(&reference);
-    let by_name = all.iter().find(|image| [FULL_NAME, oci::NAME].iter().filter_map(|key| image.says(key)).any(named));
+    let by_name =
+        all.iter().find(|image| [FULL_NAME, oci::NAME].iter().filter_map(|key| image.annotation(key)).any(named));
     let by_tag = || {
-        all.iter().find(|image| image.says(FULL_NAME).is_none() && image.says(oci::NAME) == reference.tag.as_deref())
+        all.iter().find(|image| {
+            image.annotation(FULL_NAME).is_none() && image.annotation(oci::NAME) == reference.tag.as_deref()
+        })
     };
     let top = by_name.or_else(by_tag).or(all.first().filter(|_| all.len() == 1));
     let top =
         top.filter(|top| reference.digest.as_ref().is_none_or(|digest| *digest == top.digest)).ok_or_else(|| {
-            let names =
-                all.iter().map(|image| image.says(FULL_NAME).or(image.says(oci::NAME)).unwrap_or("-").to_owned());
+            let names = all
+                .iter()
+                .map(|image| image.annotation(FULL_NAME).or(image.annotation(oci::NAME)).unwrap_or("-").to_owned());
             Note::new("bundle-which-image").with("names", wire::registry::abbreviated_list(&names.collect::<Vec<_>>()))
         })?;
     let (_, blobs) = oci::walk(top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
         let name = archive::name_of(digest);
         let bytes = layout
             .open(&name)
-            .and_then(|blob| read_limited(oci::LONGEST, blob))
-            .map_err(unreadable(&path.join(&name)))?;
+            .and_then(|blob| read_limited(oci::MAX_MANIFEST_BYTES, blob))
+            .map_err(read_error(&path.join(&name)))?;
         verify_digest(bytes, Some(digest)).and_then(|bytes| into.store_blob(&bytes).map(|_| bytes))
     })?;
     for Descriptor { digest, .. } in blobs {
         let name = archive::name_of(&digest);
         if into.reuse_blob(&digest).is_none() {
             into.add_stream(
-                &mut layout.open(&name).map_err(unreadable(&path.join(&name)))?,
+                &mut layout.open(&name).map_err(read_error(&path.join(&name)))?,
                 &path.join(&name),
                 Some(&digest),
             )?;

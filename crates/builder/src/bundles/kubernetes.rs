@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Command;
 
-use bundle::unreadable;
+use bundle::read_error;
 use wire::Note;
 use wire::kubernetes::{FOLDER, PROGRAMS, images, list_images_arguments, program};
 use wire::registry::{Digest, FILES};
@@ -63,7 +63,7 @@ fn fetch_checksum(into: &Collector<'_>, program: &str) -> Result<Digest, Note> {
     let text = if is_url(program) {
         into.fetch(&mut |headers| into.client.get(&source, headers), None, 1024)?
     } else {
-        fs::read(into.resolve_path(&source)).map_err(unreadable(&into.resolve_path(&source)))?
+        fs::read(into.resolve_path(&source)).map_err(read_error(&into.resolve_path(&source)))?
     };
     let hex = String::from_utf8_lossy(&text).split_whitespace().next().unwrap_or_default().to_ascii_lowercase();
     Digest::from_hex(&hex).ok_or_else(|| Note::new("bundle-sha256"))
@@ -76,7 +76,7 @@ fn list_images(into: &Collector<'_>, source: &str, version: &str, repository: &s
     if is_url(source) {
         download::to_file(&mut |headers| into.client.get(source, headers), &kubeadm, false, u64::MAX)?;
     } else {
-        fs::copy(into.resolve_path(source), &kubeadm).map_err(unreadable(&into.resolve_path(source)))?;
+        fs::copy(into.resolve_path(source), &kubeadm).map_err(read_error(&into.resolve_path(source)))?;
     }
     let (found, _) =
         File::open(&kubeadm).and_then(|mut file| net::hash::digest_reader(&mut file)).map_err(write_error)?;

@@ -28,7 +28,7 @@ use wire::{Note, code};
 pub use create::create;
 pub use options::CreateOptions;
 pub use recipe::Recipe;
-pub use release::{check_platform, dropped_platform};
+pub use release::{check_platform, removed_platform_warning};
 
 /// A failure to write the bundle. Unlike a failed item, it aborts the run.
 fn write_error(error: std::io::Error) -> Note {

@@ -24,12 +24,12 @@ pub struct CreateOptions<'o> {
     pub output: &'o Path,
     pub part_size: Option<u64>,
     /// The previous bundle, whose blobs are left out.
-    pub former: Option<&'o Bundle>,
+    pub previous: Option<&'o Bundle>,
     pub key: &'o Key,
     pub key_file: &'o Path,
     pub now_s: i64,
     /// Called before each item is fetched.
-    pub begins: &'o dyn Fn(&str),
+    pub on_item: &'o dyn Fn(&str),
     /// Called with each warning.
-    pub warns: &'o dyn Fn(Note),
+    pub on_warning: &'o dyn Fn(Note),
 }

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use bundle::unreadable;
+use bundle::read_error;
 use wire::registry::{Digest, PACKAGES};
 use wire::{Architecture, Note};
 
@@ -58,7 +58,7 @@ impl Apt {
         let directory = std::path::absolute(into.work.join(format!("apt-{architecture}"))).map_err(write_error)?;
         let (name, sources) = match wanted.sources.as_ref().map(|path| into.resolve_path(path)) {
             Some(path) => {
-                let text = fs::read_to_string(&path).map_err(unreadable(&path))?;
+                let text = fs::read_to_string(&path).map_err(read_error(&path))?;
                 (if text.lines().any(|line| line.starts_with("Types:")) { "from.sources" } else { "from.list" }, text)
             }
             None => ("from.sources", local_sources(wanted.release.as_deref())?),

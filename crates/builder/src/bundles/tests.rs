@@ -36,7 +36,8 @@ fn open_modified(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
     let mut top = add(json!({ "schemaVersion": 2, "config": config, "layers": [layer] }).to_string().as_bytes());
     top["annotations"] = name.map_or(Value::Null, |name| json!({ oci::NAME: name }));
     let index = json!({ "schemaVersion": 2, "manifests": [top], "annotations": { oci::CREATED: "1" } });
-    sign(writer, &carried, index.to_string().as_bytes(), &Key::at(&place.path().join("key")).unwrap()).unwrap();
+    sign(writer, &carried, index.to_string().as_bytes(), &Key::load_or_create(&place.path().join("key")).unwrap())
+        .unwrap();
     Bundle::open(&path, None).err().map(|note| cause(&note)).unwrap_or_default()
 }
 
@@ -59,7 +60,7 @@ fn a_signed_but_malformed_bundle_is_rejected() {
 
 fn build(place: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bundle, Vec<Note>> {
     let key_file = &place.join("key");
-    let (key, output) = (&Key::at(key_file).unwrap(), &place.join("b.tar"));
+    let (key, output) = (&Key::load_or_create(key_file).unwrap(), &place.join("b.tar"));
     let (directory, home) = (place, place);
     create(&CreateOptions {
         recipe,
@@ -70,12 +71,12 @@ fn build(place: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bundle
         helm_repositories: "".as_ref(),
         output,
         part_size,
-        former: None,
+        previous: None,
         key,
         key_file,
         now_s: 1,
-        begins: &|_| (),
-        warns: &drop,
+        on_item: &|_| (),
+        on_warning: &drop,
     })
 }
 

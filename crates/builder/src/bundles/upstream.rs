@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use bundle::unreadable;
+use bundle::read_error;
 use wire::Note;
 use wire::registry::{Digest, FILES};
 use wire::upstream::{Asset, FOLDER, ORIGIN, Project};
@@ -45,7 +45,7 @@ pub fn fetch_checksums(into: &Collector<'_>, asset: &Asset, from: &str) -> Resul
     let checksums = if is_url(from) {
         into.fetch(&mut |headers| into.client.get(&source, headers), None, Asset::CHECKSUMS_LIMIT)?
     } else {
-        fs::read(into.resolve_path(&source)).map_err(unreadable(&into.resolve_path(&source)))?
+        fs::read(into.resolve_path(&source)).map_err(read_error(&into.resolve_path(&source)))?
     };
     let sum = asset.checksum(&String::from_utf8_lossy(&checksums)).and_then(|hex| Digest::from_hex(&hex));
     Ok((checksums, sum.ok_or_else(|| Note::new("bundle-upstream-unlisted").with("file", &asset.path))?))

@@ -40,9 +40,9 @@ impl Writer {
 
     /// Reads a small blob back.
     pub fn read(&self, digest: &Digest) -> Option<Vec<u8>> {
-        self.blobs
-            .get(digest)
-            .and_then(|entry| archive::read_limited(net::oci::LONGEST, self.parts.read(entry.at, entry.size)).ok())
+        self.blobs.get(digest).and_then(|entry| {
+            archive::read_limited(net::oci::MAX_MANIFEST_BYTES, self.parts.read(entry.at, entry.size)).ok()
+        })
     }
 
     /// Adds the reader's content as a blob, unless it is a duplicate. The inner error is the reader's.

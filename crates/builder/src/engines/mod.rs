@@ -11,7 +11,7 @@ use components::installed;
 use engine_image::{Error, ImageFile, Key, begin, content_digest, end, open};
 use lab::Release;
 use model::Cluster;
-use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, OF_SERVICES, Packaged};
+use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, Packaged, SERVICES_ROOT};
 use wire::{Architecture, Note};
 
 /// Packages that the hooks in a service's unit need.
@@ -116,7 +116,7 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
 
 /// Services get a separate root that is not pruned, because their needs are unknown.
 fn add_services(recipe: &Recipe<'_>, names: &BTreeSet<String>, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
-    let (own, place) = (tree.with_file_name("services"), tree.join(OF_SERVICES));
+    let (own, place) = (tree.with_file_name("services"), tree.join(SERVICES_ROOT));
     let names: Vec<&str> = names.iter().map(String::as_str).chain(HOOK_PACKAGES).collect();
     let versions = extract(recipe, &names, include_str!("services.sh"), &own)?;
     let moved = fs::create_dir(&place).and_then(|()| fs::rename(own.join("usr"), place.join("usr")));

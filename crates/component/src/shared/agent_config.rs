@@ -8,7 +8,7 @@ use failover::Settings;
 use serde::{Deserialize, Deserializer, Serialize};
 use wire::Probe;
 use wire::link::MonitoredLink;
-use wire::reach::Choice;
+use wire::reach::ElectionGroup;
 use wire::registry::WitnessSettings;
 
 /// The agent's configuration.
@@ -41,7 +41,7 @@ pub struct Config {
     pub network_peers: BTreeMap<String, SocketAddr>,
     /// The agent's database connection for when clients have used up all others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub reserve: Option<Reserve>,
+    pub reserve: Option<ReservedAccess>,
     /// The bootstrap pair whose uploads this host records.
     #[serde(default, rename = "bootstrapWitness", skip_serializing_if = "Option::is_none")]
     pub bootstrap_witness: Option<WitnessSettings>,
@@ -87,7 +87,7 @@ pub struct Writer {
 /// Reserved access to the local server, which clients cannot exhaust: a port with its own connection limit and
 /// certificate authentication.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reserve {
+pub struct ReservedAccess {
     pub address: SocketAddr,
     pub account: String,
     pub ca: PathBuf,
@@ -160,10 +160,10 @@ pub struct Reach {
     #[serde(default)]
     pub witnesses: Vec<Witness>,
     #[serde(default)]
-    pub choices: Vec<Choice>,
+    pub choices: Vec<ElectionGroup>,
     /// The addresses that clients use.
     #[serde(default)]
-    pub published: Vec<Place>,
+    pub published: Vec<PublishedAddress>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -173,19 +173,19 @@ pub struct Witness {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Place {
+pub struct PublishedAddress {
     pub name: String,
     pub address: SocketAddr,
 }
 
 impl Reach {
     /// The elections in which a host is a candidate.
-    pub fn choices_of(&self, host: &str) -> Vec<Choice> {
+    pub fn elections_of(&self, host: &str) -> Vec<ElectionGroup> {
         self.choices.iter().filter(|c| c.candidates.iter().any(|c| c.host == host)).cloned().collect()
     }
 
     /// All probed addresses.
-    pub fn doors(&self) -> BTreeSet<SocketAddr> {
+    pub fn probe_endpoints(&self) -> BTreeSet<SocketAddr> {
         let candidates = self.choices.iter().flat_map(|c| &c.candidates).flat_map(|c| &c.doors);
         let places = self.published.iter().map(|p| &p.address);
         candidates.chain(places).chain(self.witnesses.iter().map(|w| &w.agent)).copied().collect()

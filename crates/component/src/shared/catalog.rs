@@ -25,7 +25,7 @@ impl Catalog {
     }
 
     /// The capability that an endpoint provides.
-    pub fn behind(self, endpoint: &Endpoint) -> Capability {
+    pub fn endpoint_capability(self, endpoint: &Endpoint) -> Capability {
         if endpoint.name == model::BOOTSTRAP && (endpoint.pair || endpoint.ports_by == model::Owner::Platform) {
             return Capability::Artifacts;
         }

@@ -4,11 +4,11 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use model::Cluster;
-use wire::Touch;
+use wire::UnitTrigger;
 use wire::resource::Certificate;
 
 use super::agent_config;
-use crate::At;
+use crate::HostFacts;
 
 /// The agent's account in the operating system and in the database.
 pub const AGENT_ACCOUNT: &str = "quorate";
@@ -31,11 +31,11 @@ pub fn etcd_access(cluster: &Cluster) -> agent_config::Access {
 
 /// A host certificate, by directory and file stem, for a program that reads it at startup.
 pub fn certificate(
-    at: At<'_>,
+    at: HostFacts<'_>,
     (dir, name): (&str, &str),
     owner: &str,
     common_name: String,
-    touches: Vec<Touch>,
+    touches: Vec<UnitTrigger>,
 ) -> Certificate {
     Certificate {
         dir: dir.into(),
@@ -56,7 +56,7 @@ pub fn certificate(
 }
 
 /// The names and addresses by which others reach the host.
-pub fn subjects(at: At<'_>) -> Vec<String> {
+pub fn subjects(at: HostFacts<'_>) -> Vec<String> {
     let mut subjects = vec![
         at.host.name.to_string(),
         format!("{}.{}", at.host.name, at.cluster.name),
@@ -71,6 +71,6 @@ pub fn subjects(at: At<'_>) -> Vec<String> {
 }
 
 /// The host's trust store, or its most likely path if none is installed yet.
-pub fn ca_bundle(at: At<'_>) -> &Path {
+pub fn ca_bundle(at: HostFacts<'_>) -> &Path {
     at.facts.links.ca_bundle.as_deref().unwrap_or(Path::new("/etc/ssl/certs/ca-certificates.crt"))
 }

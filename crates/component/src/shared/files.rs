@@ -2,16 +2,16 @@
 
 use std::path::PathBuf;
 
-use wire::service::Piece;
-use wire::{Resource, Touch, UnitEffect};
+use wire::service::SecretPiece;
+use wire::{Resource, UnitEffect, UnitTrigger};
 
 /// A world-readable file that root owns.
-pub fn plain_file(path: &str, content: String, touches: Vec<Touch>) -> Resource {
+pub fn plain_file(path: &str, content: String, touches: Vec<UnitTrigger>) -> Resource {
     deferred_file(path, content, touches, vec![])
 }
 
 /// A [`plain_file`] whose lines with one of the prefixes in `later` take effect at the next start, and restart nothing.
-pub fn deferred_file(path: &str, content: String, touches: Vec<Touch>, later: Vec<String>) -> Resource {
+pub fn deferred_file(path: &str, content: String, touches: Vec<UnitTrigger>, later: Vec<String>) -> Resource {
     let (owner, group) = ("root".to_owned(), "root".to_owned());
     Resource::File { path: path.into(), content, owner, group, mode: 0o644, touches, later }
 }
@@ -22,8 +22,8 @@ pub fn secret_resource(
     group: &str,
     mode: u32,
     secret: &str,
-    pieces: Vec<Piece>,
-    touches: Vec<Touch>,
+    pieces: Vec<SecretPiece>,
+    touches: Vec<UnitTrigger>,
 ) -> Resource {
     let (path, owner, group, secret) = (path.into(), "root".to_owned(), group.to_owned(), secret.to_owned());
     Resource::SecretFile { path, owner, group, mode, secret, around: None, pieces, touches, value: None }
@@ -44,11 +44,11 @@ pub fn running(unit: &str) -> Resource {
     Resource::Unit { name: unit.to_owned(), enabled: true, active: true }
 }
 
-pub fn touch(unit: &str, effect: UnitEffect) -> Vec<Touch> {
-    vec![Touch { unit: unit.to_owned(), effect }]
+pub fn trigger(unit: &str, effect: UnitEffect) -> Vec<UnitTrigger> {
+    vec![UnitTrigger { unit: unit.to_owned(), effect }]
 }
 
 /// A running unit of Quorate's own, with its file. `effect` follows a change of the file.
 pub fn own_unit(name: &str, text: String, effect: UnitEffect) -> [Resource; 2] {
-    [plain_file(&format!("/etc/systemd/system/{name}"), text, touch(name, effect)), running(name)]
+    [plain_file(&format!("/etc/systemd/system/{name}"), text, trigger(name, effect)), running(name)]
 }

@@ -3,13 +3,13 @@
 use wire::Note;
 use wire::query::{self, Query};
 
-use crate::{At, Finding, Severity};
+use crate::{Finding, HostFacts, Severity};
 
 pub fn sysctl_conf() -> Query<Option<String>> {
     query::file("/etc/sysctl.conf")
 }
 
-pub fn finding(at: At<'_>) -> Option<Finding> {
+pub fn finding(at: HostFacts<'_>) -> Option<Finding> {
     let line = disabling_line(at.fact(&sysctl_conf())?.as_deref()?)?;
     let fix = format!("sed -i '{line}s/^/# /' /etc/sysctl.conf");
     let note = Note::new("kubernetes-forwarding-overridden").with("lines", fix);

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use wire::engines::{DECLARED, ENGINES, HostLinks, Image, SETTINGS, library_path};
-use wire::{Resource, Touch, UnitEffect};
+use wire::engines::{ENGINES, HostLinks, Image, SETTINGS, TMPFILES_PREFIX, library_path};
+use wire::{Resource, UnitEffect, UnitTrigger};
 
 use super::files::{self, deferred_file};
 use super::{credentials, units};
-use crate::At;
+use crate::HostFacts;
 use crate::package::Package;
 
 pub const MANAGED_HEADER: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
@@ -43,7 +43,7 @@ pub fn with_image(resources: Vec<Resource>, image: &Image, links: &HostLinks, pa
         let own =
             package.units.iter().filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));
         packaged.units.extend(own.map(|unit| ((*unit).to_owned(), None)));
-        inside.extend(take(&name, image, packages));
+        inside.extend(package_from_image(&name, image, packages));
         inside.extend(unit_resources(&package, &packaged.units, image, links));
     }
     // A component may have asked for a unit's directory itself.
@@ -57,13 +57,14 @@ pub fn with_image(resources: Vec<Resource>, image: &Image, links: &HostLinks, pa
 }
 
 /// The resources that provide one package from an image, without its units.
-pub fn take(name: &str, image: &Image, packages: &[Package]) -> Vec<Resource> {
+pub fn package_from_image(name: &str, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let directories = image.packages.get(name).map_or("", |packaged| &packaged.setup.directories);
     // Those below /run are gone after each boot. The others persist, and an SELinux policy may deny systemd-tmpfiles access to them.
     let volatile: String = directories.split_inclusive('\n').filter(|line| line.contains(" /run/")).collect();
     // Even without directories, the file records that the next image must include the package.
-    let declared = (!directories.is_empty() || !is_standard(name, packages))
-        .then(|| files::plain_file(&format!("{DECLARED}{name}.conf"), format!("{MANAGED_HEADER}\n{volatile}"), vec![]));
+    let declared = (!directories.is_empty() || !is_standard(name, packages)).then(|| {
+        files::plain_file(&format!("{TMPFILES_PREFIX}{name}.conf"), format!("{MANAGED_HEADER}\n{volatile}"), vec![])
+    });
     let package =
         Resource::Package { name: name.to_owned(), image: Some(image.digest.clone()), newest: false, touches: vec![] };
     declared.into_iter().chain([package]).collect()
@@ -83,9 +84,9 @@ pub fn add_settings(resources: &mut [Resource], unit: &str, settings: &str) {
 }
 
 /// Replaces the packages among the resources with those of an image, without their units.
-pub fn take_all(resources: Vec<Resource>, image: &Image, packages: &[Package]) -> Vec<Resource> {
+pub fn packages_from_image(resources: Vec<Resource>, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let taken = |resource| match resource {
-        Resource::Package { name, .. } => take(&name, image, packages),
+        Resource::Package { name, .. } => package_from_image(&name, image, packages),
         other => vec![other],
     };
     resources.into_iter().flat_map(taken).collect()
@@ -93,7 +94,7 @@ pub fn take_all(resources: Vec<Resource>, image: &Image, packages: &[Package]) -
 
 /// Mounts the `/usr` of `root`, a directory of an image, into a unit that otherwise sees the host. `is_packaged`: its
 /// binary comes from the image, and must not load the host's libraries.
-pub fn bind_usr(resources: &mut Vec<Resource>, at: At<'_>, root: &Path, unit: &str, is_packaged: bool) {
+pub fn bind_usr(resources: &mut Vec<Resource>, at: HostFacts<'_>, root: &Path, unit: &str, is_packaged: bool) {
     // On some hosts, `/bin` and `/lib` are not links into `/usr`.
     let usr = format!("{0}:/usr {0}/bin:/bin {0}/lib:/lib -{0}/lib64:/lib64", root.join("usr").display());
     let authorities = credentials::ca_bundle(at).display();
@@ -138,7 +139,7 @@ fn unit_resources(
         deferred_file(
             &path,
             content,
-            vec![Touch { unit: unit.to_owned(), effect: UnitEffect::Restart }],
+            vec![UnitTrigger { unit: unit.to_owned(), effect: UnitEffect::Restart }],
             if package.in_hosts_root.is_some() { vec![] } else { deferred_settings(unit) },
         )
     };

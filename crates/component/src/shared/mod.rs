@@ -24,6 +24,6 @@ pub mod site_certificate;
 pub mod units;
 
 pub use catalog::Catalog;
-pub use files::{deferred_file, directory, kernel_settings, own_unit, plain_file, running, secret_resource, touch};
+pub use files::{deferred_file, directory, kernel_settings, own_unit, plain_file, running, secret_resource, trigger};
 pub use probes::probe;
 pub use render::render;

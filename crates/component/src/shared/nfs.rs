@@ -4,7 +4,7 @@ use model::{Cluster, NfsVersion};
 use wire::storage::nfs::Export;
 
 /// The export that the hosts mount: of the cluster's own server, or an external one.
-pub fn of(cluster: &Cluster) -> Option<Export> {
+pub fn mounted_export(cluster: &Cluster) -> Option<Export> {
     match cluster.nfs_server() {
         Some(server) => Some(of_ganesha(cluster.host(&server.host)?.address.to_string())),
         None => external(cluster),
@@ -30,7 +30,7 @@ pub fn external(cluster: &Cluster) -> Option<Export> {
 pub fn for_containers(cluster: &Cluster) -> Option<Export> {
     let own = cluster.service_vips().find(|(service, _)| service.is_export());
     let own = own.map(|(_, vip)| of_ganesha(vip.to_string()));
-    own.or_else(|| of(cluster))
+    own.or_else(|| mounted_export(cluster))
 }
 
 /// The mount options for a platform.

@@ -3,23 +3,23 @@
 use model::{Cluster, Host, Program, Service};
 
 /// The services on a host that have a health check.
-pub fn checked<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
+pub fn with_health_check<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
     cluster.services.iter().filter(|service| service.health.is_some() && service.hosts().contains(&host.name))
 }
 
 /// The checked services on a host that have routes. The gateways query the agent for their state.
 pub fn published<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
-    checked(cluster, host).filter(|service| !service.routes.is_empty())
+    with_health_check(cluster, host).filter(|service| !service.routes.is_empty())
 }
 
 /// Whether the host has a checked service that Quorate does not start.
 pub fn has_unmanaged(cluster: &Cluster, host: &Host) -> bool {
-    checked(cluster, host).any(|service| service.run.is_none())
+    with_health_check(cluster, host).any(|service| service.run.is_none())
 }
 
 /// Whether this is the unit of a checked service on the host.
 pub fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
-    checked(cluster, host).filter_map(self::unit).any(|own| own == unit)
+    with_health_check(cluster, host).filter_map(self::unit).any(|own| own == unit)
 }
 
 /// The service's unit; `None` if Quorate does not start it.
@@ -32,5 +32,5 @@ pub fn unit(service: &Service) -> Option<String> {
 
 /// The unit that is enabled on each of its hosts: the server's own, or a singleton's lease controller.
 pub fn enabled(service: &Service) -> Option<String> {
-    if service.is_singleton() { Some(wire::singleton::keeper(&service.name)) } else { unit(service) }
+    if service.is_singleton() { Some(wire::singleton::lease_controller_unit(&service.name)) } else { unit(service) }
 }

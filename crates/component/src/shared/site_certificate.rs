@@ -1,8 +1,8 @@
 //! The files and the expiry warnings of a certificate that the operator supplies.
 
 use model::SiteCertificate;
-use wire::service::{Escape, Piece};
-use wire::{Note, ProbeReport, Resource, Touch, reading};
+use wire::service::{Escape, SecretPiece};
+use wire::{Note, ProbeReport, Resource, UnitTrigger, reading};
 
 use super::secret_resource;
 use crate::{AlertRule, Metric};
@@ -18,10 +18,10 @@ pub fn files(
     site: SiteCertificate<'_>,
     (private, public): (&str, &str),
     group: Option<&str>,
-    touches: Vec<Touch>,
+    touches: Vec<UnitTrigger>,
 ) -> [Resource; 2] {
     let file = |path: &str, group: &str, mode, names: &[String], touches| {
-        let pieces = names.iter().map(|name| Piece::Secret(name.clone(), Escape::None)).collect();
+        let pieces = names.iter().map(|name| SecretPiece::Secret(name.clone(), Escape::None)).collect();
         secret_resource(path, group, mode, &names.join(", "), pieces, touches)
     };
     let (secrets, mode) = (site.secrets(), if group.is_some() { 0o640 } else { 0o600 });

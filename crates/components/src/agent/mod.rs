@@ -9,7 +9,7 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
-use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
 use crate::database::galera::group;
@@ -58,8 +58,8 @@ impl Component for Agent {
         cluster.hosts.iter().collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
+        let restart = || vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let file = |path: &str, content: String| plain_file(path, content, restart());
         let recovers = recovery::runs(at.cluster, at.host);
         let notes = installer::served_endpoints(self.0, at.cluster, at.host).next().is_some()
@@ -197,7 +197,7 @@ impl Monitoring for Agent {
 }
 
 /// The agent's configuration: the same probes that `status` uses, grouped by the health check that they decide.
-fn configuration(catalog: Catalog, at: At<'_>) -> String {
+fn configuration(catalog: Catalog, at: HostFacts<'_>) -> String {
     let components: Vec<_> = catalog.on(at.cluster, at.host).collect();
     let mut probes: BTreeMap<Option<HealthCheck>, Vec<Probe>> = BTreeMap::new();
     for (verdict, probe) in components.iter().flat_map(|c| c.monitoring().agent_probes(at.cluster, at.host)) {
@@ -236,7 +236,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
     let writer = |h: &&Host| agent_config::Writer { name: h.name.to_string(), address: h.address };
     let reserve = server::reserved_login(at.cluster, at.host).map(|(address, account)| {
         let (ca, certificate, key) = agent_certificate();
-        agent_config::Reserve { address, account: account.to_owned(), ca, certificate, key }
+        agent_config::ReservedAccess { address, account: account.to_owned(), ca, certificate, key }
     });
     agent_config::text(&Config {
         host: at.host.name.to_string(),

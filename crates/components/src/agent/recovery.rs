@@ -3,9 +3,9 @@
 
 use minijinja::context;
 use model::{Cluster, Host};
-use wire::{Resource, Touch, UnitEffect};
+use wire::{Resource, UnitEffect, UnitTrigger};
 
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::database::galera::group;
 use crate::database::mode;
 use crate::shared::credentials::etcd_access;
@@ -19,12 +19,12 @@ pub fn runs(cluster: &Cluster, host: &Host) -> bool {
 }
 
 /// Restarts the daemon when its binary or configuration changes.
-pub fn restart_trigger() -> Touch {
-    Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }
+pub fn restart_trigger() -> UnitTrigger {
+    UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }
 }
 
 /// The daemon with its configuration.
-pub fn desired(at: At<'_>) -> Vec<Resource> {
+pub fn desired(at: HostFacts<'_>) -> Vec<Resource> {
     let unit = render(include_str!("quorate-galera-recover.service"), context! {});
     let mut resources =
         vec![plain_file("/etc/quorate/galera-recover.json", configuration(at), vec![restart_trigger()])];
@@ -32,7 +32,7 @@ pub fn desired(at: At<'_>) -> Vec<Resource> {
     resources
 }
 
-fn configuration(at: At<'_>) -> String {
+fn configuration(at: HostFacts<'_>) -> String {
     agent_config::text(&agent_config::Recovery {
         host: at.host.name.to_string(),
         members: mode::galera_members(at.cluster).iter().map(|h| h.name.to_string()).collect(),

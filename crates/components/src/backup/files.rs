@@ -27,7 +27,7 @@ impl Component for Files {
         jobs::queries(cluster, host)
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(settings) = &at.cluster.files_backup else { return vec![] };
         let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
         let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(mount.map(Path::new)).collect();

@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use minijinja::context;
-use model::{BackupTo, Cluster, Host};
-use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Keep};
-use wire::{FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use model::{BackupDestination, Cluster, Host};
+use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Retention};
+use wire::{FactQuery, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::placement::{self, local_backup_dir, masters, settings};
-use crate::component::{At, HealthCheck, Reports};
+use crate::component::{HealthCheck, HostFacts, Reports};
 use crate::shared::{credentials, directory, plain_file, render};
 
 const DIRECTORY: &str = "/etc/quorate/backup";
@@ -48,7 +48,7 @@ impl Job {
         let persistent = if self.unit == BINLOG_UNIT { "no" } else { "yes" };
         let timer = context! { description => &description, when => when, persistent => persistent };
         let path = |kind: &str| format!("/etc/systemd/system/{}.{kind}", self.unit);
-        let restart = Touch { unit: format!("{}.timer", self.unit), effect: UnitEffect::Restart };
+        let restart = UnitTrigger { unit: format!("{}.timer", self.unit), effect: UnitEffect::Restart };
         [
             plain_file(&path("service"), render(include_str!("quorate-backup.service.j2"), service), vec![]),
             plain_file(&path("timer"), render(include_str!("quorate-backup.timer.j2"), timer), vec![restart]),
@@ -71,7 +71,7 @@ pub(crate) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 }
 
 /// The configuration and credentials for the backup target.
-pub(super) fn target_config(at: At<'_>) -> [Resource; 3] {
+pub(super) fn target_config(at: HostFacts<'_>) -> [Resource; 3] {
     [
         directory(DIRECTORY, "root", "root", 0o700),
         // The operator owns and mounts the backup directory. Quorate manages only its contents.
@@ -80,7 +80,7 @@ pub(super) fn target_config(at: At<'_>) -> [Resource; 3] {
     ]
 }
 
-fn configuration(at: At<'_>) -> Option<String> {
+fn configuration(at: HostFacts<'_>) -> Option<String> {
     let (cluster, settings) = (at.cluster, settings(at.cluster));
     let of_kubernetes = || cluster.kubernetes.as_ref()?.backup.as_ref().map(|it| (it.daily, it.weekly));
     let of_files = cluster.files_backup.as_ref().map(|it| (it.daily, it.weekly));
@@ -91,8 +91,8 @@ fn configuration(at: At<'_>) -> Option<String> {
         cluster: at.cluster.name.clone(),
         host: at.host.name.to_string(),
         target: match cluster.backup_destination()? {
-            BackupTo::Directory { path, .. } => BackupTarget::Directory { path: path.clone() },
-            BackupTo::S3 { endpoint, bucket, prefix, region, proxy, .. } => BackupTarget::S3 {
+            BackupDestination::Directory { path, .. } => BackupTarget::Directory { path: path.clone() },
+            BackupDestination::S3 { endpoint, bucket, prefix, region, proxy, .. } => BackupTarget::S3 {
                 endpoint: endpoint.clone(),
                 bucket: bucket.clone(),
                 prefix: prefix.clone(),
@@ -100,7 +100,7 @@ fn configuration(at: At<'_>) -> Option<String> {
                 proxy: proxy.clone(),
             },
         },
-        keep: Keep { daily, weekly },
+        keep: Retention { daily, weekly },
         interval_s: settings.map_or(0, |it| it.schedule.interval_s()),
         etcd: credentials::etcd_access(cluster).endpoints,
         masters: masters(at.cluster).iter().map(|h| h.name.to_string()).collect(),
@@ -115,8 +115,8 @@ fn configuration(at: At<'_>) -> Option<String> {
 /// The cluster's subdirectory of the backup directory.
 pub(super) fn folder(cluster: &Cluster) -> Option<PathBuf> {
     match cluster.backup_destination()? {
-        BackupTo::Directory { path, .. } => Some(path.join(&cluster.name)),
-        BackupTo::S3 { .. } => None,
+        BackupDestination::Directory { path, .. } => Some(path.join(&cluster.name)),
+        BackupDestination::S3 { .. } => None,
     }
 }
 

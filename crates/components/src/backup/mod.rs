@@ -47,7 +47,7 @@ impl Component for Backup {
         queries(cluster, host)
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(settings) = settings(at.cluster) else { return vec![] };
         let mut resources = vec![Resource::package("mariadb-backup")];
         resources.extend(target_config(at));

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use model::{Backup as Settings, BackupTo, Cluster, Host};
+use model::{Backup as Settings, BackupDestination, Cluster, Host};
 use wire::Note;
 
 /// The database's backup settings.
@@ -18,7 +18,7 @@ pub(crate) fn wants_binlogs(cluster: &Cluster) -> bool {
 /// The backup directory, if it is on this host.
 pub fn local_backup_dir<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Path> {
     match cluster.backup_destination()? {
-        BackupTo::Directory { host: of, path } if *of == host.name => Some(path),
+        BackupDestination::Directory { host: of, path } if *of == host.name => Some(path),
         _ => None,
     }
 }
@@ -26,21 +26,21 @@ pub fn local_backup_dir<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Pat
 /// The hosts that back up the database.
 pub(crate) fn database_hosts(cluster: &Cluster) -> Vec<&Host> {
     match settings(cluster).map(|s| &s.to) {
-        Some(BackupTo::Directory { host, .. }) => cluster.host(host).into_iter().collect(),
-        Some(BackupTo::S3 { .. }) => cluster.database_members(),
+        Some(BackupDestination::Directory { host, .. }) => cluster.host(host).into_iter().collect(),
+        Some(BackupDestination::S3 { .. }) => cluster.database_members(),
         None => vec![],
     }
 }
 
 /// The control plane nodes that take snapshots of etcd.
 pub(crate) fn snapshot_hosts(cluster: &Cluster) -> Vec<&Host> {
-    let (mut masters, of_database) = (cluster.masters(), database_hosts(cluster));
+    let (mut masters, of_database) = (cluster.control_plane_nodes(), database_hosts(cluster));
     // The database hosts take the snapshots of the cluster's own etcd.
     let taken =
         masters.iter().any(|master| of_database.contains(master)) || (cluster.shares_etcd() && !of_database.is_empty());
     masters.retain(|master| match cluster.backup_destination().filter(|_| !taken) {
-        Some(BackupTo::Directory { host, .. }) => *host == master.name,
-        Some(BackupTo::S3 { .. }) => true,
+        Some(BackupDestination::Directory { host, .. }) => *host == master.name,
+        Some(BackupDestination::S3 { .. }) => true,
         None => false,
     });
     masters
@@ -53,7 +53,7 @@ pub fn backup_hosts(cluster: &Cluster) -> Vec<&Host> {
 
 /// The control plane nodes among [`backup_hosts`], which have Kubernetes' etcd and its CAs.
 pub fn masters(cluster: &Cluster) -> Vec<&Host> {
-    let masters = cluster.masters();
+    let masters = cluster.control_plane_nodes();
     backup_hosts(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
 }
 
@@ -77,9 +77,9 @@ pub fn no_backup_hosts_error(cluster: &Cluster) -> Note {
 pub fn backup_hosts_down_error(cluster: &Cluster, hosts: &str) -> Note {
     match cluster.database.as_ref().and_then(|database| database.backup.as_ref()).map(|backup| &backup.to) {
         None => Note::new("kubernetes-snapshots-down").with("hosts", hosts),
-        Some(BackupTo::Directory { path, .. }) => {
+        Some(BackupDestination::Directory { path, .. }) => {
             Note::new("backup-host-down").with("host", hosts).with("path", path.display())
         }
-        Some(BackupTo::S3 { .. }) => Note::new("backup-hosts-down").with("hosts", hosts),
+        Some(BackupDestination::S3 { .. }) => Note::new("backup-hosts-down").with("hosts", hosts),
     }
 }

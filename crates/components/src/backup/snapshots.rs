@@ -36,7 +36,7 @@ impl Component for Snapshots {
         jobs::queries(cluster, host)
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().collect();
         // Take the first snapshot immediately.
         let when = format!("OnActiveSec=0\n{}", timer_interval(CHECK_INTERVAL_MINUTES));

@@ -17,7 +17,7 @@ use crate::component::*;
 use crate::shared::ids::{self, CONSOLE as ID};
 use crate::shared::{
     Catalog, addresses, agent_config, credentials, directory, own_unit, plain_file, probe, render, secret_resource,
-    site_certificate, touch,
+    site_certificate, trigger,
 };
 use crate::{identity, notify};
 
@@ -81,7 +81,7 @@ fn port(cluster: &Cluster) -> u16 {
     cluster.console.as_ref().map_or(model::Console::DEFAULT_PORT, |console| console.port)
 }
 
-fn names(at: At<'_>) -> BTreeSet<String> {
+fn names(at: HostFacts<'_>) -> BTreeSet<String> {
     let mut names = credentials::subjects(at);
     if let Some((endpoint, vip)) = shared_vip(at.cluster) {
         names.extend([vip.address.to_string(), addresses::endpoint_name(at.cluster, &endpoint.name)]);
@@ -117,8 +117,8 @@ impl Component for Console {
         hosts(cluster)
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let restart = || touch(UNIT, UnitEffect::Restart);
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
+        let restart = || trigger(UNIT, UnitEffect::Restart);
         let (host, port) = (at.host.name.clone(), port(at.cluster));
         let common_name = format!("{COMMON_NAME_PREFIX}{host}.{}", at.cluster.name);
         let certificate = credentials::certificate(at, (DIRECTORY, "console"), ACCOUNT, common_name, restart());
@@ -157,7 +157,7 @@ impl Preflight for Console {
         if hosts(cluster).len() < 2 {
             return vec![];
         }
-        let needs_quorum = |endpoint: &Endpoint| match self.0.behind(endpoint) {
+        let needs_quorum = |endpoint: &Endpoint| match self.0.endpoint_capability(endpoint) {
             Capability::Database | Capability::Reads => true,
             Capability::Control => cluster.kubernetes.is_some(),
             _ => false,

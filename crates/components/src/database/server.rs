@@ -4,14 +4,14 @@ use std::net::{Ipv4Addr, SocketAddr};
 
 use minijinja::context;
 use model::{AccountGrant, Cluster, DatabaseMode, Engines, Host};
-use wire::reach::{Candidate, Choice};
+use wire::reach::{Candidate, ElectionGroup};
 use wire::resource::Certificate;
 use wire::{FactQuery, Grant, Probe, ProbeKind, Resource, SqlAuth, UnitEffect};
 
 use super::{accounts, mode};
 use crate::backup::placement;
-use crate::component::{At, Caller, Engine, Finding, HealthCheck, Package, Port, Severity, UpgradePath};
-use crate::shared::{addresses, credentials, packages, plain_file, probe, render, touch};
+use crate::component::{Caller, Engine, Finding, HealthCheck, HostFacts, Package, Port, Severity, UpgradePath};
+use crate::shared::{addresses, credentials, packages, plain_file, probe, render, trigger};
 
 pub use crate::shared::credentials::AGENT_ACCOUNT;
 pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
@@ -90,7 +90,7 @@ pub(crate) fn other_server_query(cluster: &Cluster) -> FactQuery {
 }
 
 /// The warning for an answer to [`FactQuery::InheritedOptions`].
-pub(crate) fn inherited_options(at: At<'_>) -> Option<Finding> {
+pub(crate) fn inherited_options(at: HostFacts<'_>) -> Option<Finding> {
     let note = at.fact(&wire::query::inherited_options())?.clone()?;
     Some(Finding { severity: Severity::Warning, note, of_cluster: false })
 }
@@ -102,9 +102,9 @@ pub(crate) fn missing_fix(version: (u32, u32, u32), fixes: &[(u32, u32, u32)]) -
 }
 
 /// The writer election, if there are several candidates.
-pub(crate) fn writer_election(candidates: Vec<Candidate>) -> Option<Choice> {
+pub(crate) fn writer_election(candidates: Vec<Candidate>) -> Option<ElectionGroup> {
     let (name, verdict) = ("writer".to_owned(), model::DATABASE.to_owned());
-    (candidates.len() > 1).then_some(Choice { name, verdict, address: None, by_ports: false, candidates })
+    (candidates.len() > 1).then_some(ElectionGroup { name, verdict, address: None, by_ports: false, candidates })
 }
 
 /// The client port, limited to peers if there is a balancer, and the extra port that the agent uses when clients have
@@ -130,14 +130,14 @@ pub(crate) fn units() -> Vec<Resource> {
 }
 
 /// `group`: Galera's traffic uses the certificate too, and trusts the old CAs until the server restarts.
-pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
+pub(crate) fn certificate(at: HostFacts<'_>, group: bool) -> Resource {
     let mut subjects = credentials::subjects(at);
     subjects.push(addresses::endpoint_name(at.cluster, model::DATABASE));
     let read = at.cluster.endpoint(model::DATABASE_READ);
     subjects.extend(read.map(|e| addresses::endpoint_name(at.cluster, &e.name)));
-    let (name, reload) = (common_name(at.cluster, at.host), touch(UNIT, UnitEffect::Reload));
+    let (name, reload) = (common_name(at.cluster, at.host), trigger(UNIT, UnitEffect::Reload));
     let certificate = credentials::certificate(at, (CERTIFICATES, CERTIFICATE), "mysql", name, reload);
-    let distrust = if group { touch(UNIT, UnitEffect::Restart) } else { vec![] };
+    let distrust = if group { trigger(UNIT, UnitEffect::Restart) } else { vec![] };
     Resource::Certificate(Certificate { subjects, with_root: true, distrust, ..certificate })
 }
 

@@ -4,10 +4,10 @@ use std::fmt::Write;
 use std::path::Path;
 
 use model::{Cluster, Database, Host};
-use wire::{FactQuery, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Resource, UnitEffect, UnitTrigger};
 
 use super::server::{OPTIONS, UNIT};
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::directory;
 
 const FILE: &str = "95-quorate-settings.cnf";
@@ -16,12 +16,12 @@ const LOGS: &str = "/var/log/mysql";
 
 /// The option file and the log directory. If all settings were removed, the file is emptied so that the server drops
 /// them.
-pub(crate) fn files(at: At<'_>) -> Vec<Resource> {
+pub(crate) fn files(at: HostFacts<'_>) -> Vec<Resource> {
     let Some(database) = &at.cluster.database else { return vec![] };
     let resource = |content| Resource::ServerSettings {
         path: Path::new(OPTIONS).join(FILE),
         content,
-        touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }],
+        touches: vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }],
     };
     let file = resource(content(database));
     let wanted = !database.settings.is_empty() || at.facts.owned.contains(&file.key());

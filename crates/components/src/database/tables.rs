@@ -6,7 +6,7 @@ use wire::database::import::STAGING_PREFIX;
 use wire::query::{self, Output, Query};
 
 use super::server::SYSTEM_SCHEMAS;
-use crate::component::{At, Finding, Severity};
+use crate::component::{Finding, HostFacts, Severity};
 
 /// The number of tables to list. The query fetches one more, to detect truncation.
 const MAX_LISTED: usize = 5;
@@ -35,7 +35,7 @@ impl Tables {
         query::printed(run.map(str::to_owned).to_vec(), None)
     }
 
-    pub fn finding(self, at: At<'_>) -> Option<Finding> {
+    pub fn finding(self, at: HostFacts<'_>) -> Option<Finding> {
         // The query fails if no server is running yet.
         let printed = at.fact(&self.query())?.as_ref().ok()?;
         let note = self.report(printed.lines().filter(|l| !l.is_empty()).map(str::to_owned).collect())?;

@@ -3,7 +3,7 @@
 
 use model::HostName;
 use wire::database::time_zone::{DROP_IN, OFFSETS, SETTING, Zone, ZoneFacts, needs_file};
-use wire::{Note, Touch, UnitEffect, query};
+use wire::{Note, UnitEffect, UnitTrigger, query};
 
 use super::server::{DROP_IN_DIR, UNIT};
 use crate::component::agreement::{differences, differing_readings, most_common};
@@ -53,7 +53,7 @@ pub(crate) fn agreement(component: &dyn Component, view: ClusterFacts<'_>) -> Ag
             agreement.warnings.push(note.with("from", current).with("to", zone));
         }
         // Recording the zone that a server already has needs no restart.
-        let restart = (zone != current).then(|| Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart });
+        let restart = (zone != current).then(|| UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart });
         let content =
             format!("# Written by Quorate. Set database.timeZone to change it.\n[Service]\n{SETTING}{zone}\n");
         let files =

@@ -103,7 +103,7 @@ impl<'a> Group<'a> {
         match self.known {
             _ if !self.is_reachable(&host.name) => MemberState::Unreachable,
             None if has_data => MemberState::Member { learner: false },
-            None if self.view.came_up(&host.name, self.etcd.unit()) => MemberState::DataLost,
+            None if self.view.has_ever_started(&host.name, self.etcd.unit()) => MemberState::DataLost,
             None => MemberState::Blank,
             Some(_) if has_data && (member.is_some() || expected) => {
                 MemberState::Member { learner: member.is_some_and(|m| m.learner) }
@@ -185,7 +185,7 @@ impl<'a> Group<'a> {
     pub fn may_have_had_quorum(&self) -> bool {
         let absent = self.view.absent(&self.members).len();
         self.populated.len() + absent > self.members.len() / 2
-            || self.members.iter().any(|h| self.view.came_up(&h.name, self.etcd.unit()))
+            || self.members.iter().any(|h| self.view.has_ever_started(&h.name, self.etcd.unit()))
     }
 
     /// A change to a host's member, sent through the other members that have data.

@@ -73,7 +73,7 @@ impl Etcd {
         match self {
             Self::Own => cluster.etcd_members(),
             Self::OfKubernetes if cluster.shares_etcd() => vec![],
-            Self::OfKubernetes => cluster.masters(),
+            Self::OfKubernetes => cluster.control_plane_nodes(),
         }
     }
 

@@ -46,7 +46,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
         membership.starts.insert(host.name.clone(), Start::Refused(unfinished_restore_note(host.name.as_str())));
         return membership;
     }
-    let mut membership = MembershipPlan { strangers: group.unknown_members(), ..MembershipPlan::default() };
+    let mut membership = MembershipPlan { unknown_members: group.unknown_members(), ..MembershipPlan::default() };
     let removals = group.remove_stale_learners();
     if let Some(host) = group.populated.first().filter(|_| !removals.is_empty()) {
         membership.then.insert(host.name.clone(), removals);

@@ -17,7 +17,7 @@ use model::{Cluster, Host, HostName, Owner};
 use wire::engines::Image;
 use wire::relocation::HostMove;
 use wire::resource::Certificate;
-use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
 use crate::shared::agent_config::Access;
@@ -78,8 +78,8 @@ impl Component for EtcdCluster {
         queries.into_iter().chain(self.etcd.local_only_query().map(Into::into)).collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let restart = || vec![Touch { unit: self.etcd.unit().to_owned(), effect: UnitEffect::Restart }];
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
+        let restart = || vec![UnitTrigger { unit: self.etcd.unit().to_owned(), effect: UnitEffect::Restart }];
         // Sorted by address, so that reordering the cluster file changes nothing.
         let mut members = self.etcd.members(at.cluster);
         members.sort_by_key(|h| h.address);
@@ -141,7 +141,7 @@ impl Component for EtcdCluster {
         resources
     }
 
-    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+    fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         let mut resources = self.desired(at);
         // Such a host may have no package source, and uses the CAs that it has.
         resources.retain(|resource| *resource != version::trusted_cas());
@@ -155,7 +155,7 @@ impl Component for EtcdCluster {
 }
 
 impl Preflight for EtcdCluster {
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let ours = if self.etcd.is_own() { self.etcd.listens(at.cluster) } else { return vec![] };
         let others = self.catalog.on(at.cluster, at.host).filter(|other| other.id() != ID);
         let ports =

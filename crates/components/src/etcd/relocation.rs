@@ -12,7 +12,7 @@ use wire::relocation::HostMove;
 use wire::{EtcdChange, Note, Resource};
 
 use super::instance::Etcd;
-use crate::component::{At, ClusterFacts, HostWork, Relocation};
+use crate::component::{ClusterFacts, HostFacts, HostWork, Relocation};
 
 /// The reachable members with intact data.
 fn voters(etcd: Etcd, view: ClusterFacts<'_>) -> Vec<&Host> {
@@ -27,7 +27,7 @@ pub(super) fn plan(
     etcd: Etcd,
     view: ClusterFacts<'_>,
     moves: &[HostMove],
-    desired: impl Fn(At<'_>) -> Vec<Resource>,
+    desired: impl Fn(HostFacts<'_>) -> Vec<Resource>,
 ) -> Result<Relocation, Note> {
     let (members, voters) = (etcd.members(view.cluster), voters(etcd, view));
     let of_members: Vec<_> =

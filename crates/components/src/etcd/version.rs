@@ -10,7 +10,7 @@ use super::instance::{Etcd, KUBERNETES_UNIT};
 use crate::component::{ClusterFacts, MembershipPlan, Start};
 use crate::kubernetes::upgrade_path::{self, Installed};
 use crate::kubernetes::upstream;
-use crate::shared::{plain_file, touch};
+use crate::shared::{plain_file, trigger};
 
 /// The system's CAs, without which the release cannot be downloaded over HTTPS. Minimal installations lack them.
 pub(super) fn trusted_cas() -> Resource {
@@ -24,7 +24,7 @@ pub(super) fn resources(cluster: &Cluster) -> impl Iterator<Item = Resource> + u
     let unit = plain_file(
         &format!("/etc/systemd/system/{KUBERNETES_UNIT}"),
         crate::shared::render(include_str!("kubernetes.service.j2"), minijinja::context! { directory }),
-        touch(KUBERNETES_UNIT, wire::UnitEffect::Restart),
+        trigger(KUBERNETES_UNIT, wire::UnitEffect::Restart),
     );
     let release = version.map(|version| [trusted_cas(), upstream::install(cluster, Project::Etcd, version)]);
     release.into_iter().flatten().chain([unit])

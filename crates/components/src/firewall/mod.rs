@@ -6,7 +6,7 @@ use std::net::IpAddr;
 
 use model::{Cluster, Host};
 use wire::firewall::INSPECTED;
-use wire::{Note, Opening, Probe, ProbeKind, ProbeReport, Resource, Traffic};
+use wire::{FirewallRule, Note, Probe, ProbeKind, ProbeReport, Resource, Traffic};
 
 use crate::component::*;
 use crate::link;
@@ -17,12 +17,12 @@ pub struct Firewall(pub Catalog);
 declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
 /// The traffic that a host must accept or forward.
-pub fn firewall_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
+pub fn firewall_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<FirewallRule> {
     let here = catalog.on(cluster, host);
     port_rules(catalog, cluster, host).into_iter().chain(here.flat_map(|it| it.routed_traffic(cluster))).collect()
 }
 
-fn port_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
+fn port_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<FirewallRule> {
     let mut ports: BTreeMap<Caller, BTreeSet<u16>> = BTreeMap::new();
     let (mut udp, mut vrrp) = (BTreeSet::new(), false);
     for component in catalog.on(cluster, host) {
@@ -52,20 +52,20 @@ fn port_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> 
             ports.retain(|p| !clients.contains(p));
         }
         if !ports.is_empty() {
-            openings.push(Opening::required(Traffic::Tcp(ports), from));
+            openings.push(FirewallRule::required(Traffic::Tcp(ports), from));
         }
     }
     if !udp.is_empty() {
-        openings.push(Opening::required(Traffic::Udp(udp), cluster.hosts.iter().map(|h| h.address).collect()));
+        openings.push(FirewallRule::required(Traffic::Udp(udp), cluster.hosts.iter().map(|h| h.address).collect()));
     }
     if vrrp {
         let others = cluster.hosts.iter().filter(|h| h.name != host.name).map(|h| h.address).collect();
-        openings.push(Opening::required(Traffic::Vrrp, others));
+        openings.push(FirewallRule::required(Traffic::Vrrp, others));
         for link in cluster.service_links(host) {
             let others = cluster.hosts.iter().filter(|h| h.name != host.name);
             let from: BTreeSet<_> = others.filter_map(|h| h.address_on(link.network)).collect();
             // A rule without sources would allow any address.
-            openings.extend((!from.is_empty()).then(|| Opening::required(Traffic::Vrrp, from)));
+            openings.extend((!from.is_empty()).then(|| FirewallRule::required(Traffic::Vrrp, from)));
         }
     }
     openings.extend(link::firewall_rules(cluster, host));
@@ -83,7 +83,7 @@ impl Component for Firewall {
         cluster.hosts.iter().collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let managed = at.cluster.firewall == model::Firewall::Managed;
         managed
             .then(|| Resource::Openings { openings: firewall_rules(self.0, at.cluster, at.host) })

@@ -1,10 +1,10 @@
 //! TLS from a gateway to the servers of one route.
 
 use model::{BackendTls, BackendTrust};
-use wire::{Resource, Touch};
+use wire::{Resource, UnitTrigger};
 
 use super::certificates::DIRECTORY;
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::{credentials, plain_file};
 
 fn ca_path(backend: &str) -> String {
@@ -12,13 +12,13 @@ fn ca_path(backend: &str) -> String {
 }
 
 /// The file with the route's own CAs, if it has any.
-pub(super) fn ca_file(backend: &str, tls: &BackendTls, reload: &Touch) -> Option<Resource> {
+pub(super) fn ca_file(backend: &str, tls: &BackendTls, reload: &UnitTrigger) -> Option<Resource> {
     let BackendTrust::Ca(pem) = &tls.trust else { return None };
     Some(plain_file(&ca_path(backend), pem.clone(), vec![reload.clone()]))
 }
 
 /// HAProxy's server options.
-pub(super) fn options(at: At<'_>, backend: &str, tls: &BackendTls) -> String {
+pub(super) fn options(at: HostFacts<'_>, backend: &str, tls: &BackendTls) -> String {
     let ca = match &tls.trust {
         // `@system-ca` would be the directory of the library that HAProxy was built with, also in the engine image.
         BackendTrust::System => Some(credentials::ca_bundle(at).display().to_string()),

@@ -2,10 +2,10 @@
 
 use model::{Cluster, Endpoint};
 use wire::resource::Certificate;
-use wire::{Note, ProbeKind, ProbeReport, Resource, Touch};
+use wire::{Note, ProbeKind, ProbeReport, Resource, UnitTrigger};
 
 use super::placement;
-use crate::component::{AlertRule, At, Metric};
+use crate::component::{AlertRule, HostFacts, Metric};
 use crate::shared::{addresses, credentials, directory, site_certificate};
 
 pub(super) const EXPIRY: Metric = Metric {
@@ -46,7 +46,7 @@ pub(super) fn expiry_warning(report: &ProbeReport) -> Option<Note> {
     site_certificate::expiring(report, Note::new("tls-ends"))
 }
 
-pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
+pub(super) fn desired(at: HostFacts<'_>, reload: &UnitTrigger) -> Vec<Resource> {
     let secured = placement::endpoints(at.cluster, at.host).filter(|e| e.tls.is_some() && !e.former);
     let (mut resources, mut issued) = (Vec::new(), Vec::new());
     for endpoint in secured {

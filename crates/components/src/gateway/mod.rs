@@ -43,7 +43,7 @@ impl Component for Gateway {
         hosts(cluster)
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let [serving, other] = units(at.cluster);
         let mut resources = if placement::uses_proxy(at.cluster) { proxy::desired(at) } else { page::desired(at) };
         resources.extend(real_server::desired(at));
@@ -88,7 +88,7 @@ impl FailureModel for Gateway {
         }
         let served =
             cluster.endpoints.iter().filter(|e| e.proxied || (e.name == model::PLATFORM && !left_to_platform(cluster)));
-        served.filter_map(|endpoint| Some((self.0.behind(endpoint), rule(endpoint)?))).collect()
+        served.filter_map(|endpoint| Some((self.0.endpoint_capability(endpoint), rule(endpoint)?))).collect()
     }
 
     fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {

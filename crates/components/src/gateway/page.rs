@@ -4,9 +4,9 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::Cluster;
-use wire::{Resource, Touch, UnitEffect};
+use wire::{Resource, UnitEffect, UnitTrigger};
 
-use crate::component::{At, Package};
+use crate::component::{HostFacts, Package};
 pub(crate) use crate::shared::gateway_page::{HEALTH, answers};
 use crate::shared::{plain_file, render, units};
 
@@ -28,7 +28,7 @@ pub(crate) const PACKAGE: Package = Package {
     ..Package::plain("nginx-light")
 };
 
-pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
+pub(super) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
     let mut addresses = vec![at.host.address];
     addresses.extend(at.cluster.vips().filter(|(e, _)| e.name == model::PLATFORM).map(|(_, vip)| vip.address));
     let listens: Vec<_> = addresses
@@ -39,7 +39,7 @@ pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
         include_str!("nginx.conf.j2"),
         context! { cluster => at.cluster.name.as_str(), host => at.host.name.as_str(), listens },
     );
-    let reload = Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload };
+    let reload = UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Reload };
     vec![Resource::package(PACKAGE.name), plain_file(CONFIGURATION, content, vec![reload])]
 }
 

@@ -7,11 +7,11 @@ use std::net::{IpAddr, SocketAddr};
 
 use minijinja::{Value, context};
 use model::{Cluster, Endpoint, EndpointKind, Host, Protocol, Route, Service};
-use wire::{AGENT_PORT, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::certificates::{self, DIRECTORY};
 use super::{backend_tls, placement};
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::credentials::AGENT_ACCOUNT;
 use crate::shared::ids::GATEWAY as ID;
 use crate::shared::units::GATEWAY as UNIT;
@@ -137,7 +137,7 @@ fn backend_rules(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
 
 /// The service addresses at which this endpoint answers the directors, which check a gateway over the network on which they
 /// forward to it. If several endpoints share a port and a network, the first one answers for all.
-fn checked_addresses(at: At<'_>, endpoint: &Endpoint, port: u16) -> Vec<IpAddr> {
+fn checked_addresses(at: HostFacts<'_>, endpoint: &Endpoint, port: u16) -> Vec<IpAddr> {
     let mut owners = BTreeMap::new();
     for other in placement::endpoints(at.cluster, at.host).filter(|it| it.lvs.is_some() && it.ports.contains(&port)) {
         if let EndpointKind::Vip(vip) = &other.kind
@@ -149,7 +149,7 @@ fn checked_addresses(at: At<'_>, endpoint: &Endpoint, port: u16) -> Vec<IpAddr> 
     owners.into_iter().filter(|(_, owner)| *owner == endpoint.name.as_str()).map(|(address, _)| address).collect()
 }
 
-fn frontend(at: At<'_>, endpoint: &Endpoint, port: u16) -> Value {
+fn frontend(at: HostFacts<'_>, endpoint: &Endpoint, port: u16) -> Value {
     let own = ports(at.cluster, at.host).get(&port).is_some_and(|first| first.name == endpoint.name);
     let vips = at.cluster.vips().filter(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
     let binds = own.then_some(at.host.address).into_iter().chain(checked_addresses(at, endpoint, port)).chain(vips);
@@ -178,7 +178,7 @@ fn server_id(name: &str, taken: &mut BTreeSet<u32>) -> u32 {
     (0..IDS).map(|further| (fnv % IDS + further) % IDS + 1).find(|id| taken.insert(*id)).unwrap_or(1)
 }
 
-fn backend(at: At<'_>, name: &str, service: &Service, route: &Route) -> Value {
+fn backend(at: HostFacts<'_>, name: &str, service: &Service, route: &Route) -> Value {
     let (cluster, mut ids) = (at.cluster, BTreeSet::new());
     let tls = route.backend_tls.as_ref().map(|tls| backend_tls::options(at, name, tls));
     let server = |host: &Host| {
@@ -203,8 +203,8 @@ pub fn configuration() -> String {
     format!("{DIRECTORY}/haproxy.cfg")
 }
 
-pub(super) fn desired(at: At<'_>) -> Vec<Resource> {
-    let touch = |effect| Touch { unit: UNIT.to_owned(), effect };
+pub(super) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
+    let touch = |effect| UnitTrigger { unit: UNIT.to_owned(), effect };
     let (mut frontends, mut backends, mut ca_files) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
     for endpoint in placement::endpoints(at.cluster, at.host).filter(|endpoint| !endpoint.former) {
         for port in &endpoint.ports {

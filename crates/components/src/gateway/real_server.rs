@@ -4,13 +4,13 @@ use minijinja::context;
 use model::Role;
 use wire::{Resource, UnitEffect};
 
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::{kernel_settings, own_unit, placement, render};
 
 const UNIT: &str = "quorate-real-server.service";
 
 /// Assigns the virtual IPs to a gateway behind directors without announcing them (RA16-18). IP forwarding is unchanged.
-pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
+pub(crate) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
     let addresses: Vec<_> = placement::lvs_endpoints(at.cluster).map(|(_, vip, _)| vip.address.to_string()).collect();
     if addresses.is_empty() || !at.host.roles.contains(&Role::Gateway) {
         return vec![];

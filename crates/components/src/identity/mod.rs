@@ -35,7 +35,7 @@ impl Component for Identity {
         cluster.hosts.iter().collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let own = credentials::certificate(
             at,
             (DIR, "host"),

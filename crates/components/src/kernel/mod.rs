@@ -20,7 +20,7 @@ impl Component for Kernel {
         cluster.hosts.iter().collect()
     }
 
-    fn desired(&self, _at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, _at: HostFacts<'_>) -> Vec<Resource> {
         kernel_settings("/etc/sysctl.d/90-quorate.conf", include_str!("90-quorate.conf"))
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, Host, NetworkPlugin};
 use wire::kubernetes::{self, Check, Work};
-use wire::{FactQuery, Note, Opening, Probe, ProbeKind};
+use wire::{FactQuery, FirewallRule, Note, Probe, ProbeKind};
 
 use super::nodes::{delegated, reachable_nodes, roles, work_resource};
 use super::{configuration, encryption, joining, labels, manifests, pod_network, volumes};
@@ -27,7 +27,7 @@ impl Component for Addons {
         cluster.nodes()
     }
 
-    fn routed_traffic(&self, cluster: &Cluster) -> Vec<Opening> {
+    fn routed_traffic(&self, cluster: &Cluster) -> Vec<FirewallRule> {
         pod_network::firewall_rules(cluster)
     }
 }
@@ -37,7 +37,7 @@ impl Preflight for Addons {
         registry::query(cluster).into_iter().collect()
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         if installer::on_our_kubernetes(at.cluster) { preflight::findings(self.0, at) } else { vec![] }
     }
 }
@@ -47,7 +47,7 @@ impl Membership for Addons {
         let (cluster, mut membership) = (view.cluster, MembershipPlan::default());
         let Some(wanted) = &cluster.kubernetes else { return membership };
         let Some((through, has)) =
-            reachable_nodes(view, cluster.masters()).min_by_key(|(_, has)| has.cluster.is_none())
+            reachable_nodes(view, cluster.control_plane_nodes()).min_by_key(|(_, has)| has.cluster.is_none())
         else {
             return membership;
         };
@@ -65,7 +65,7 @@ impl Membership for Addons {
         let lags = |of: fn(&kubernetes::ApiFacts) -> bool| has.cluster.as_ref().map_or(has.replaced, of);
         // Any control plane node may run the active controllers, so all must have the files first.
         let same_authorities =
-            reachable_nodes(view, cluster.masters()).all(|(_, other)| other.authorities == has.authorities);
+            reachable_nodes(view, cluster.control_plane_nodes()).all(|(_, other)| other.authorities == has.authorities);
         let update_pods = same_authorities && lags(|has| has.untold_pods);
         let restart = update_pods || (secret && has.master.is_some()) || lags(|has| has.outdated_pods);
         let classes = volumes::classes(cluster, has.cluster.as_ref()).unwrap_or_else(|why| {
@@ -90,7 +90,8 @@ impl Membership for Addons {
         // Labels and taints precede the first pod, and manifests may depend on everything else.
         let work = labels.into_iter().chain(work.into_iter().flatten()).chain(classes).chain(manifests);
         membership.then.insert(through.name.clone(), work.map(work_resource).collect());
-        let further = cluster.masters().into_iter().filter(|host| joining::follows_initial_member(view, host));
+        let further =
+            cluster.control_plane_nodes().into_iter().filter(|host| joining::follows_initial_member(view, host));
         membership.then.extend(further.map(|host| (host.name.clone(), vec![work_resource(Work::Joined)])));
         membership
     }
@@ -110,7 +111,7 @@ impl Monitoring for Addons {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        let control_plane = cluster.masters().iter().any(|master| master.name == host.name);
+        let control_plane = cluster.control_plane_nodes().iter().any(|master| master.name == host.name);
         let dns = control_plane.then(|| probe(ID, "dns", ProbeKind::Kubernetes(Check::Resolves)));
         let network = cluster.kubernetes.as_ref().map(pod_network::network_probe);
         self.probes(cluster, host).into_iter().chain(dns).chain(network).map(|probe| (None, delegated(probe))).collect()

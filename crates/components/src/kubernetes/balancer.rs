@@ -13,7 +13,7 @@ use super::nodes::{pki_file_in, roles};
 use crate::component::*;
 use crate::shared::ids::KUBE_BALANCER as ID;
 use crate::shared::units::KUBE_BALANCER as UNIT;
-use crate::shared::{directory, packages, plain_file, probe, render, running, touch};
+use crate::shared::{directory, packages, plain_file, probe, render, running, trigger};
 
 pub struct Balancer;
 declare_component!(Balancer, DESCRIPTOR, [Monitoring]);
@@ -44,21 +44,21 @@ impl Component for Balancer {
         cluster.nodes()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let server = |master: &Host| (master.name.to_string(), master.address.to_string());
-        let mut servers: Vec<_> = at.cluster.masters().into_iter().map(server).collect();
+        let mut servers: Vec<_> = at.cluster.control_plane_nodes().into_iter().map(server).collect();
         servers.sort();
         let values = context! {
             servers, port => configuration::port(at.cluster), bind => BALANCER.to_string(), pki => FOLDER, configuration => SETTINGS,
             etcd => etcd_proxy(at.cluster, at.host).map(|address| address.to_string()), etcd_port => KUBE_ETCD_PORTS[0],
         };
         let file =
-            |path: &str, template, effect| plain_file(path, render(template, values.clone()), touch(UNIT, effect));
+            |path: &str, template, effect| plain_file(path, render(template, values.clone()), trigger(UNIT, effect));
         vec![
             Resource::package("haproxy"),
             directory(FOLDER, "root", "root", 0o755),
             // A separate copy, because HAProxy reads it only once.
-            pki_file_in(FOLDER, "ca.crt", touch(UNIT, UnitEffect::Reload)),
+            pki_file_in(FOLDER, "ca.crt", trigger(UNIT, UnitEffect::Reload)),
             file(SETTINGS, include_str!("haproxy.cfg.j2"), UnitEffect::Reload),
             file(&format!("/etc/systemd/system/{UNIT}"), include_str!("balancer.service.j2"), UnitEffect::Restart),
             running(UNIT),

@@ -4,10 +4,10 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host, Kubernetes, NetworkPlugin};
-use wire::kubernetes::{FailoverTiming, Master};
+use wire::kubernetes::{ControlPlaneNode, FailoverTiming};
 
 use super::control_plane::{self, Pod};
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::etcd::instance::Etcd;
 use crate::shared::{credentials, render};
 
@@ -79,8 +79,13 @@ fn cluster_configuration(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod
     )
 }
 
-pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes, verifies_kubelets: bool, timing: FailoverTiming) -> Master {
-    let At { cluster, host, .. } = at;
+pub(super) fn master(
+    at: HostFacts<'_>,
+    kubernetes: &Kubernetes,
+    verifies_kubelets: bool,
+    timing: FailoverTiming,
+) -> ControlPlaneNode {
+    let HostFacts { cluster, host, .. } = at;
     let values = context! {
         api => kubeadm_api_version(kubernetes), name => host.name.as_str(), address => host.address.to_string(), port => port(cluster),
     };
@@ -97,7 +102,7 @@ pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes, verifies_kubelets: boo
     etcd_subjects.sort_by_key(|subject| *subject != common_name);
     let (pods, settings) = (control_plane::pods(kubernetes, verifies_kubelets, timing), &kubernetes.control_plane);
     let components = [&settings.api_server, &settings.controller_manager, &settings.scheduler];
-    Master {
+    ControlPlaneNode {
         cluster: cluster.name.clone(),
         version: kubernetes.version(),
         kubeadm: cluster_configuration(cluster, kubernetes, &pods)

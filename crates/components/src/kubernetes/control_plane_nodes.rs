@@ -83,14 +83,14 @@ const DESCRIPTOR: Descriptor = Descriptor {
 
 impl Component for ControlPlaneNodes {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        cluster.masters()
+        cluster.control_plane_nodes()
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         vec![skew::installed_etcd().into()]
     }
 
-    fn desired(&self, _at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, _at: HostFacts<'_>) -> Vec<Resource> {
         let keys = AUTHORITIES.map(|stem| format!("{stem}.key"));
         // Every node has the other two certificates.
         let certificates = [FRONT_PROXY_CA, ETCD_CA].map(|stem| format!("{stem}.crt"));
@@ -110,7 +110,7 @@ impl Preflight for ControlPlaneNodes {
         vec![skew::offered_etcd().into()]
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let old =
             skew::offered_etcd_refusal(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
         let shared = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), of_cluster: true };
@@ -131,9 +131,9 @@ impl Membership for ControlPlaneNodes {
         let timing = failover::timing(view, kubernetes);
         membership.remarks.extend(failover::remark(view, timing));
         membership.remarks.extend(failover::unfenced_in_plan(view, timing));
-        for (host, has) in reachable_nodes(view, cluster.masters()) {
+        for (host, has) in reachable_nodes(view, cluster.control_plane_nodes()) {
             let Some(facts) = view.facts.get(&host.name) else { continue };
-            let at = At { cluster, host, facts };
+            let at = HostFacts { cluster, host, facts };
             // One at a time, so that a failure of the first one is not repeated on the others.
             if has.master.is_none()
                 && let Some(before) = newest.replace(host.name.clone())
@@ -159,7 +159,7 @@ impl Membership for ControlPlaneNodes {
             }
         }
         membership.remarks.extend(encryption::remarks(view));
-        match (skew::check_upgrade(view, kubernetes), reachable_nodes(view, cluster.masters()).next()) {
+        match (skew::check_upgrade(view, kubernetes), reachable_nodes(view, cluster.control_plane_nodes()).next()) {
             (Err(note), Some((first, _))) => {
                 membership.starts.insert(first.name.clone(), Start::Refused(note));
             }
@@ -171,7 +171,9 @@ impl Membership for ControlPlaneNodes {
             }
             _ => {}
         }
-        if kubernetes.shares_etcd && reachable_nodes(view, cluster.masters()).all(|(_, has)| has.master.is_none()) {
+        if kubernetes.shares_etcd
+            && reachable_nodes(view, cluster.control_plane_nodes()).all(|(_, has)| has.master.is_none())
+        {
             membership.remarks.push(Note::new("kubernetes-shares"));
         }
         membership
@@ -208,7 +210,7 @@ impl FailureModel for ControlPlaneNodes {
             EndpointKind::Vip(vip) => vip.candidates.iter().map(|host| serves(host, Some(ids::VIP))).collect(),
             EndpointKind::Host { host } => vec![serves(host, None)],
             EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
-                cluster.masters().iter().map(|host| serves(&host.name, None)).collect()
+                cluster.control_plane_nodes().iter().map(|host| serves(&host.name, None)).collect()
             }
         };
         vec![(Capability::Control, Rule::Any(any))]

@@ -70,7 +70,7 @@ pub fn retire_keys(secrets: &mut ClusterSecrets, in_use: &str) -> Result<(), Not
 
 /// The reachable nodes that have a control plane.
 fn deployed(view: ClusterFacts<'_>) -> impl Iterator<Item = &NodeFacts> {
-    reachable_nodes(view, view.cluster.masters()).map(|(_, has)| has).filter(|has| has.master.is_some())
+    reachable_nodes(view, view.cluster.control_plane_nodes()).map(|(_, has)| has).filter(|has| has.master.is_some())
 }
 
 /// The current key, if every API server can decrypt with it. An unreachable node may return with an older configuration.
@@ -78,7 +78,7 @@ fn readable_key(view: ClusterFacts<'_>) -> Option<&str> {
     let key = deployed(view).next()?.encryption.current.as_deref()?;
     let has_loaded =
         |has: &NodeFacts| has.encryption.current.as_deref() == Some(key) && has.encryption.reads.contains(key);
-    (view.absent(&view.cluster.masters()).is_empty() && deployed(view).all(has_loaded)).then_some(key)
+    (view.absent(&view.cluster.control_plane_nodes()).is_empty() && deployed(view).all(has_loaded)).then_some(key)
 }
 
 /// The current key, if every API server also encrypts with it.
@@ -105,7 +105,7 @@ pub(super) fn write_key(view: ClusterFacts<'_>, node: &NodeFacts) -> (WriteKey, 
 /// The unreachable hosts that hold up the next phase. Every etcd member must be defragmented.
 fn unreachable(view: ClusterFacts<'_>) -> Vec<&Host> {
     let cluster = view.cluster;
-    view.absent(&if cluster.shares_etcd() { cluster.etcd_members() } else { cluster.masters() })
+    view.absent(&if cluster.shares_etcd() { cluster.etcd_members() } else { cluster.control_plane_nodes() })
 }
 
 pub(super) fn rewrite(view: ClusterFacts<'_>) -> Option<Work> {

@@ -28,7 +28,8 @@ pub(super) fn timing(view: ClusterFacts<'_>, kubernetes: &Kubernetes) -> Failove
 }
 
 fn deployed(view: ClusterFacts<'_>) -> impl Iterator<Item = FailoverTiming> {
-    reachable_nodes(view, view.cluster.masters()).filter_map(|(_, facts)| Some(facts.master.as_ref()?.failover))
+    reachable_nodes(view, view.cluster.control_plane_nodes())
+        .filter_map(|(_, facts)| Some(facts.master.as_ref()?.failover))
 }
 
 /// Announces a change, which affects existing pods only in part.
@@ -40,7 +41,8 @@ pub(super) fn remark(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<N
 
 /// Names the volumes to which a faster failover could add a second writer.
 pub(super) fn unfenced_in_plan(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
-    let api = reachable_nodes(view, view.cluster.masters()).find_map(|(_, facts)| facts.cluster.as_ref())?;
+    let api =
+        reachable_nodes(view, view.cluster.control_plane_nodes()).find_map(|(_, facts)| facts.cluster.as_ref())?;
     (wanted.seconds.is_some() && !api.unfenced_claims.is_empty())
         .then(|| unfenced_claims_note(&abbreviated_list(&api.unfenced_claims)))
 }
@@ -122,7 +124,7 @@ mod tests {
         };
         let template = plan(Default::default()).0.remove(0);
         let (masters, announced) = plan(deployed.map(|timing| NodeFacts {
-            master: timing.map(|failover| wire::kubernetes::Master { failover, ..template.clone() }),
+            master: timing.map(|failover| wire::kubernetes::ControlPlaneNode { failover, ..template.clone() }),
             ..NodeFacts::default()
         }));
         for master in &masters {

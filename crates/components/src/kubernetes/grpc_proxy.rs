@@ -13,7 +13,7 @@ use crate::component::*;
 use crate::etcd::instance;
 use crate::shared::ids::{self, KUBE_ETCD_PROXY as ID};
 use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
-use crate::shared::{credentials, directory, placement, plain_file, probe, render, running, touch};
+use crate::shared::{credentials, directory, placement, plain_file, probe, render, running, trigger};
 
 pub struct GrpcProxy;
 declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
@@ -48,8 +48,8 @@ impl Component for GrpcProxy {
         vec![FactQuery::Unit(PACKAGED_UNIT.to_owned())]
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let restart = || touch(UNIT, UnitEffect::Restart);
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
+        let restart = || trigger(UNIT, UnitEffect::Restart);
         let [listen, members] = [WORKERS_ETCD, ETCD_BEHIND_PROXY].map(|address| address.to_string());
         let unsupported_arch = instance::unsupported_arch(at.facts.architecture);
         let values = context! { listen, members, unsupported_arch, folder => FOLDER };

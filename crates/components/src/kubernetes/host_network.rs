@@ -3,7 +3,7 @@
 use wire::Resource;
 use wire::query::{self, Query};
 
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::{kernel_settings, plain_file};
 
 /// It sorts after `99-sysctl.conf`, the link through which systemd reads `/etc/sysctl.conf`.
@@ -20,7 +20,7 @@ pub(super) fn routes() -> Query<Option<String>> {
 
 /// The MTU for pods, if the path to other nodes or to the default gateway needs a smaller one than the default.
 /// Jumbo frames are not passed on, because other networks rarely carry them.
-pub(super) fn pod_mtu(at: At<'_>) -> Option<u32> {
+pub(super) fn pod_mtu(at: HostFacts<'_>) -> Option<u32> {
     let outbound = at.fact(&routes()).and_then(|table| default_interface(table.as_ref()?));
     let mtus = at.interface().into_iter().chain(outbound).filter_map(|name| at.facts.mtus.get(name).copied());
     mtus.min().filter(|mtu| *mtu < DEFAULT_MTU)
@@ -40,7 +40,7 @@ pub(super) fn network_manager() -> Query<bool> {
     query::exists("/etc/NetworkManager/conf.d")
 }
 
-pub(super) fn resources(at: At<'_>) -> Vec<Resource> {
+pub(super) fn resources(at: HostFacts<'_>) -> Vec<Resource> {
     let mut resources = kernel_settings(SYSCTL, include_str!("sysctl.conf"));
     if at.fact(&network_manager()) == Some(&true) {
         resources.push(plain_file(NETWORK_MANAGER_CONFIG, include_str!("network-manager.conf").to_owned(), vec![]));
@@ -60,7 +60,7 @@ mod tests {
         for installed in [false, true] {
             let answers = [(FactQuery::from(network_manager()).key(), Fact::Exists(installed))].into();
             let facts = Facts { answers, ..Facts::default() };
-            let resources = resources(At { cluster: &cluster, host: &cluster.hosts[0], facts: &facts });
+            let resources = resources(HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &facts });
             assert_eq!(resources.iter().any(|it| it.key().ends_with(NETWORK_MANAGER_CONFIG)), installed);
         }
     }

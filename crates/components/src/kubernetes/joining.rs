@@ -10,7 +10,7 @@ use crate::component::ClusterFacts;
 
 /// In a new cluster, the control plane node that bootstraps it.
 fn initial_member(view: ClusterFacts<'_>) -> Option<&Host> {
-    let masters = || reachable_nodes(view, view.cluster.masters());
+    let masters = || reachable_nodes(view, view.cluster.control_plane_nodes());
     masters().next().map(|(host, _)| host).filter(|_| masters().all(|(_, has)| has.master.is_none()))
 }
 
@@ -28,7 +28,7 @@ fn endpoint_serves(view: ClusterFacts<'_>) -> bool {
         Some(EndpointKind::Host { host }) => *host == master.name,
         _ => true,
     };
-    let answering = reachable_nodes(view, view.cluster.masters()).filter(|(_, has)| has.cluster.is_some());
+    let answering = reachable_nodes(view, view.cluster.control_plane_nodes()).filter(|(_, has)| has.cluster.is_some());
     answering.map(|(host, _)| host).chain(initial_member(view)).any(leads_to)
 }
 
@@ -37,7 +37,7 @@ fn endpoint_serves(view: ClusterFacts<'_>) -> bool {
 /// While no API server answers, no host counts as new: its kubelet may be needed to bring one back. A control plane
 /// node does not wait for an endpoint that may depend on it.
 pub(super) fn registration(view: ClusterFacts<'_>, host: &Host) -> Option<Resource> {
-    let known = reachable_nodes(view, view.cluster.masters()).find_map(|(_, has)| has.cluster.as_ref());
+    let known = reachable_nodes(view, view.cluster.control_plane_nodes()).find_map(|(_, has)| has.cluster.as_ref());
     let new = match known {
         Some(known) => !known.kubelets.values().any(|nodes| nodes.contains(host.name.as_str())),
         None => initial_member(view).is_some_and(|initial_member| initial_member.name != host.name),

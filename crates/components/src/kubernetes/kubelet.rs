@@ -18,7 +18,7 @@ use super::nodes::{contains_host, pki_file_in, reachable_nodes, roles, work_reso
 use super::{image, joining, kubelet_certificates, kubelet_settings, labels, relocation, runtime};
 use crate::component::*;
 use crate::shared::ids::{self, KUBELET as ID};
-use crate::shared::{directory, images, probe, render, running, touch};
+use crate::shared::{directory, images, probe, render, running, trigger};
 
 pub struct Kubelet;
 declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
@@ -33,13 +33,13 @@ const SETTINGS: &str = "/etc/quorate/kubernetes/kubelet.yaml";
 /// This flag matters only when the node registers, so a change of it restarts nothing.
 const TAINTS_LINE: &str = "  --register-with-taints=";
 
-fn text<'a>(at: At<'a>, path: &str) -> &'a str {
+fn text<'a>(at: HostFacts<'a>, path: &str) -> &'a str {
     at.fact(&query::file(path)).and_then(Option::as_deref).unwrap_or_default()
 }
 
 /// The first resolver file whose servers a pod can reach. CoreDNS does not start without a server, or with a loopback
 /// one.
-fn resolver(at: At<'_>) -> &'static str {
+fn resolver(at: HostFacts<'_>) -> &'static str {
     let usable = |path: &&str| {
         let servers: Vec<_> = text(at, path).lines().filter_map(|line| line.strip_prefix("nameserver")).collect();
         !servers.is_empty() && servers.iter().all(|it| !it.trim().starts_with("127.") && it.trim() != "::1")
@@ -72,7 +72,7 @@ impl Component for Kubelet {
         [RESOLVER, RESOLVED].map(|path| FactQuery::File(path.into())).to_vec()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
         let values = context! {
             name => at.host.name.as_str(), address => at.host.address.to_string(), pki => PKI, health => HEALTH_PORT,
@@ -88,7 +88,7 @@ impl Component for Kubelet {
             owner: "root".to_owned(),
             group: "root".to_owned(),
             mode,
-            touches: touch(KUBELET, UnitEffect::Restart),
+            touches: trigger(KUBELET, UnitEffect::Restart),
             later: Vec::from_iter(path.ends_with(KUBELET).then(|| TAINTS_LINE.to_owned())),
         };
         let mut resources = ["/etc/kubernetes", PKI, "/etc/quorate/kubernetes"]
@@ -100,7 +100,7 @@ impl Component for Kubelet {
         );
         resources.extend([
             // Some releases take a minute to reload it.
-            pki_file_in(PKI, &format!("{CLIENT_CA}.crt"), touch(KUBELET, UnitEffect::Restart)),
+            pki_file_in(PKI, &format!("{CLIENT_CA}.crt"), trigger(KUBELET, UnitEffect::Restart)),
             file(SETTINGS, kubelet_settings::merge(&text(include_str!("kubelet.yaml.j2")), &kubernetes.kubelet), 0o600),
             file(KUBELET_CONFIG, text(include_str!("kubelet.conf.j2")), 0o600),
             file(&format!("/etc/systemd/system/{KUBELET}"), text(include_str!("kubelet.service.j2")), 0o600),
@@ -109,7 +109,7 @@ impl Component for Kubelet {
         resources
     }
 
-    fn desired_in_image(&self, at: At<'_>, image: &Image, _packages: &[Package]) -> Option<Vec<Resource>> {
+    fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, _packages: &[Package]) -> Option<Vec<Resource>> {
         let mut resources = self.desired(at);
         if image::has_runtime(image) {
             images::add_settings(&mut resources, KUBELET, &image::path());
@@ -127,7 +127,7 @@ impl Preflight for Kubelet {
         vec![FactQuery::File("/proc/swaps".into())]
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let swaps = text(at, "/proc/swaps").lines().count() > 1;
         let finding = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-swap"), of_cluster: false };
         swaps.then(finding).into_iter().collect()
@@ -181,7 +181,7 @@ impl Membership for Kubelet {
 impl Disruption for Kubelet {
     fn also_disrupts(&self, cluster: &Cluster, host: &HostName, act: &Resource) -> Option<&'static str> {
         let switches = matches!(act, Resource::Kubernetes(Work::Kubelet { .. }));
-        (switches && contains_host(&cluster.masters(), host)).then_some(ids::KUBERNETES)
+        (switches && contains_host(&cluster.control_plane_nodes(), host)).then_some(ids::KUBERNETES)
     }
 }
 

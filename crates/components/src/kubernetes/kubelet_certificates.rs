@@ -21,7 +21,7 @@ pub(super) fn enrolment(host: &Host, has: &NodeFacts) -> Option<Work> {
 /// The unreachable nodes for which verification is postponed: they may return with a self-signed certificate.
 fn awaited_nodes(view: ClusterFacts<'_>) -> Vec<String> {
     let deployed: Vec<_> =
-        reachable_nodes(view, view.cluster.masters()).filter_map(|(_, has)| has.master.as_ref()).collect();
+        reachable_nodes(view, view.cluster.control_plane_nodes()).filter_map(|(_, has)| has.master.as_ref()).collect();
     if deployed.is_empty() || deployed.iter().any(|master| master.kubeadm.contains(VERIFY_FLAG)) {
         return vec![];
     }

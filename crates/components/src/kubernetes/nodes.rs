@@ -2,7 +2,7 @@
 
 use model::{Cluster, Host, HostName};
 use wire::kubernetes::{NodeFacts, PKI, Work, secret};
-use wire::{Probe, ProbeKind, Resource, Touch, query};
+use wire::{Probe, ProbeKind, Resource, UnitTrigger, query};
 
 use crate::component::ClusterFacts;
 use crate::shared::secret_resource;
@@ -21,7 +21,7 @@ pub(super) fn contains_host(hosts: &[&Host], name: &HostName) -> bool {
 
 pub(super) fn roles(cluster: &Cluster, host: &Host) -> wire::kubernetes::Roles {
     wire::kubernetes::Roles {
-        master: contains_host(&cluster.masters(), &host.name),
+        master: contains_host(&cluster.control_plane_nodes(), &host.name),
         worker: contains_host(&cluster.workers(), &host.name),
     }
 }
@@ -41,7 +41,7 @@ pub(super) fn pki_file(name: &str) -> Resource {
     pki_file_in(PKI, name, vec![])
 }
 
-pub(super) fn pki_file_in(directory: &str, name: &str, touches: Vec<Touch>) -> Resource {
+pub(super) fn pki_file_in(directory: &str, name: &str, touches: Vec<UnitTrigger>) -> Resource {
     secret_resource(
         format!("{directory}/{name}"),
         "root",

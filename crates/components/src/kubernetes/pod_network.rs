@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Capability, Cluster, HostName, Kubernetes, NetworkPlugin};
 use wire::kubernetes::{Check, DNS_UNANSWERED, NO_PROBE_POD, PAUSE, PEERS_REACHED, PEERS_UNREACHED, Work};
 use wire::registry::abbreviated_list;
-use wire::{Note, Opening, Probe, ProbeKind, Traffic};
+use wire::{FirewallRule, Note, Probe, ProbeKind, Traffic};
 
 use crate::component::{Survey, SurveyReports, SurveyResult};
 use crate::shared::ids::KUBE_ADDONS;
@@ -16,15 +16,15 @@ const PLUGIN_TCP_PORTS: [u16; 3] = [179, 4240, 5473];
 /// VXLAN of Calico, and of flannel and Cilium.
 const PLUGIN_UDP_PORTS: [u16; 2] = [4789, 8472];
 
-pub(super) fn firewall_rules(cluster: &Cluster) -> Vec<Opening> {
+pub(super) fn firewall_rules(cluster: &Cluster) -> Vec<FirewallRule> {
     let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
     let nodes: BTreeSet<_> = cluster.nodes().iter().map(|node| node.address).collect();
     // Another plugin may add its own rules or bypass netfilter, and the cluster file does not say which ports it uses.
     let other_plugin = kubernetes.plugin != NetworkPlugin::Bridge;
-    let from_nodes = |what| Opening { what, from: nodes.clone(), optional: other_plugin };
+    let from_nodes = |what| FirewallRule { what, from: nodes.clone(), optional: other_plugin };
     let mut openings = vec![
         from_nodes(Traffic::Pods(kubernetes.pods.to_string())),
-        Opening { what: Traffic::PodsToHost(kubernetes.pods.to_string()), from: BTreeSet::new(), optional: true },
+        FirewallRule { what: Traffic::PodsToHost(kubernetes.pods.to_string()), from: BTreeSet::new(), optional: true },
     ];
     if other_plugin {
         let tunnels = [Traffic::Tcp(PLUGIN_TCP_PORTS.into()), Traffic::Udp(PLUGIN_UDP_PORTS.into()), Traffic::IpInIp];
@@ -36,7 +36,9 @@ pub(super) fn firewall_rules(cluster: &Cluster) -> Vec<Opening> {
 /// Announces these firewall rules to a cluster of an earlier release, which is recognized by its lack of the probe.
 pub(super) fn firewall_remark(cluster: &Cluster, api: Option<&wire::kubernetes::ApiFacts>) -> Option<Note> {
     let is_due = cluster.firewall == model::Firewall::Managed && api?.lacks_network_probe;
-    is_due.then(|| Note::new("plan-kubernetes-firewall").with("what", wire::firewall::what(&firewall_rules(cluster))))
+    is_due.then(|| {
+        Note::new("plan-kubernetes-firewall").with("what", wire::firewall::describe_ports(&firewall_rules(cluster)))
+    })
 }
 
 pub(super) fn install_probe(kubernetes: &Kubernetes) -> Work {
@@ -191,7 +193,8 @@ mod tests {
         let described = |cluster: &Cluster| {
             let (optional, required): (Vec<_>, Vec<_>) =
                 firewall_rules(cluster).into_iter().partition(|it| it.optional);
-            [required, optional].map(|openings| wire::firewall::what(&openings).replace("10.244.0.0/16", "pods"))
+            [required, optional]
+                .map(|openings| wire::firewall::describe_ports(&openings).replace("10.244.0.0/16", "pods"))
         };
         assert_eq!(described(&cluster), ["pods (FORWARD)", "pods (INPUT)"]);
         cluster.kubernetes.as_mut().unwrap().plugin = NetworkPlugin::None;

@@ -7,13 +7,13 @@ use minijinja::context;
 use model::{Cluster, ImageRegistry};
 use serde_json::Value;
 use wire::kubernetes::{KUBELET, REGISTRY_ACCOUNTS};
-use wire::service::{Escape, Piece};
+use wire::service::{Escape, SecretPiece};
 use wire::{Note, Resource, UnitEffect};
 
 use crate::component::Severity;
 use crate::registry::containerd::{ca_file, for_containerd, origin};
 use crate::registry::pair;
-use crate::shared::{render, secret_resource, touch};
+use crate::shared::{render, secret_resource, trigger};
 
 /// Whether the bootstrap pair serves the registry, and writes containerd's file for it.
 fn is_served(cluster: &Cluster, registry: &str) -> bool {
@@ -50,14 +50,14 @@ pub(super) fn accounts(cluster: &Cluster) -> Option<Resource> {
     for (registry, account) in cluster.image_registries().iter().filter_map(|it| Some((it, it.account.as_ref()?))) {
         let before = if pieces.is_empty() { "{\"auths\": {" } else { "\"}," };
         let [address, user] = [&registry.address, &account.user].map(|text| Value::from(text.as_str()));
-        pieces.push(Piece::Text(format!("{before}\n  {address}: {{\"username\": {user}, \"password\": \"")));
-        pieces.push(Piece::Secret(registry.password_secret(), Escape::Json));
+        pieces.push(SecretPiece::Text(format!("{before}\n  {address}: {{\"username\": {user}, \"password\": \"")));
+        pieces.push(SecretPiece::Secret(registry.password_secret(), Escape::Json));
     }
     if pieces.is_empty() {
         return None;
     }
-    pieces.push(Piece::Text("\"}\n}}\n".to_owned()));
-    let restart = touch(KUBELET, UnitEffect::Restart);
+    pieces.push(SecretPiece::Text("\"}\n}}\n".to_owned()));
+    let restart = trigger(KUBELET, UnitEffect::Restart);
     Some(secret_resource(REGISTRY_ACCOUNTS, "root", 0o600, "registry accounts", pieces, restart))
 }
 

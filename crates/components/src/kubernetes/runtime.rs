@@ -3,7 +3,7 @@
 use minijinja::context;
 use model::{Cluster, Engines, Host, Kubernetes, NetworkPlugin};
 use wire::engines::Image;
-use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
+use wire::kubernetes::{BRIDGE, FOLDER, NODE_DAEMON_UNIT, Node, PACKAGES, PAUSE, PKI, Proxy, Release, SETTINGS, Work};
 use wire::upstream::Project;
 use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
@@ -18,7 +18,7 @@ use crate::shared::addresses::proxy;
 use crate::shared::ids::{self, CONTAINERD as ID};
 use crate::shared::units::CONTAINERD as UNIT;
 use crate::shared::{
-    capacity, cgroups, directory, forwarding, images, packages, plain_file, probe, render, running, touch,
+    capacity, cgroups, directory, forwarding, images, packages, plain_file, probe, render, running, trigger,
 };
 
 pub struct Runtime;
@@ -47,7 +47,7 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
     let other = |other: &&Host| other.name != host.name;
     let route =
         |other: &Host| Some((kubernetes.pod_subnet(other.address).filter(|_| bridge)?.to_string(), other.address));
-    let masters = cluster.masters().into_iter().filter(other);
+    let masters = cluster.control_plane_nodes().into_iter().filter(other);
     let mut other_masters: Vec<_> = masters.map(|master| configuration::server(cluster, master)).collect();
     other_masters.sort();
     let kubelets = cluster.nodes().into_iter().filter(|_| roles(cluster, host).master);
@@ -92,7 +92,7 @@ fn pod_keepalive_s(cluster: &Cluster) -> Option<u32> {
 }
 
 /// `plugins` is the directory of the standard CNI plugins in these packages.
-fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
+fn resources(at: HostFacts<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
     let of_upstream = kubernetes.upstream.runtime.map(|it| upstream::directory(Project::CniPlugins, it.cni_plugins));
     let plugins = of_upstream.as_deref().unwrap_or(plugins);
@@ -131,16 +131,16 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
         file(
             &format!("{DROP_IN_DIR}/quorate.conf"),
             include_str!("containerd.conf.j2"),
-            touch(UNIT, UnitEffect::Restart),
+            trigger(UNIT, UnitEffect::Restart),
         ),
-        file("/etc/containerd/config.toml", include_str!("containerd.toml.j2"), touch(UNIT, UnitEffect::Restart)),
+        file("/etc/containerd/config.toml", include_str!("containerd.toml.j2"), trigger(UNIT, UnitEffect::Restart)),
         pki_file("ca.crt"),
         // The node daemon rereads it in every round.
         plain_file(SETTINGS, settings + "\n", vec![]),
         file(
-            &format!("/etc/systemd/system/{KEEPER}"),
+            &format!("/etc/systemd/system/{NODE_DAEMON_UNIT}"),
             include_str!("keeper.service.j2"),
-            touch(KEEPER, UnitEffect::Restart),
+            trigger(NODE_DAEMON_UNIT, UnitEffect::Restart),
         ),
     ]);
     resources.extend(registries::desired(at.cluster));
@@ -157,7 +157,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
             &["cp", "-Ln", "-r", &format!("{plugins}/."), "/opt/cni/bin"],
         ));
     }
-    resources.extend([running(UNIT), running(KEEPER)]);
+    resources.extend([running(UNIT), running(NODE_DAEMON_UNIT)]);
     resources
 }
 
@@ -189,11 +189,11 @@ impl Component for Runtime {
             .collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         resources(at, &PACKAGES, "/usr/lib/cni")
     }
 
-    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+    fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         if !image::has_runtime(image) {
             return Some(self.desired(at));
         }
@@ -217,7 +217,7 @@ impl Preflight for Runtime {
         .concat()
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let unsupported = skew::unsupported_containerd(at).map(|note| Finding {
             severity: Severity::Warning,
             note,
@@ -237,7 +237,7 @@ impl Preflight for Runtime {
         registries::warnings(cluster)
     }
 
-    fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
+    fn image_refusal(&self, at: HostFacts<'_>, image: &Image) -> Option<Note> {
         skew::image_refusal(at, image)
     }
 
@@ -294,7 +294,7 @@ impl Membership for Runtime {
             let release = Release { version, repository, master: roles(view.cluster, host).master };
             let lacks = !facts.releases.contains(&release) || facts.kubelet.is_none();
             let version_changes = view.facts.get(&host.name).is_some_and(|facts| {
-                plan_containerd_version(At { cluster: view.cluster, host, facts }, lacks, &mut membership)
+                plan_containerd_version(HostFacts { cluster: view.cluster, host, facts }, lacks, &mut membership)
             });
             let recover = (version_changes && facts.cluster.is_some()).then_some(Work::AwaitControlPlane);
             let fetch = lacks.then(|| Work::Fetch { release, from: binaries_url(view.cluster, kubernetes) });
@@ -309,7 +309,7 @@ impl Membership for Runtime {
 
 /// Announces or refuses a change of containerd. An unsupported pair is reported when either of its versions changes.
 /// Returns whether the version of a deployed containerd changes.
-fn plan_containerd_version(at: At<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) -> bool {
+fn plan_containerd_version(at: HostFacts<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) -> bool {
     let Some(kubernetes) = &at.cluster.kubernetes else { return false };
     let (wanted, has) = (kubernetes.upstream.runtime.map(|it| it.containerd), Installed::containerd(at.facts));
     let unfit = wanted.and_then(|_| skew::containerd_refusal(at));
@@ -337,7 +337,7 @@ fn plan_containerd_version(at: At<'_>, kubernetes_changes: bool, membership: &mu
 impl Monitoring for Runtime {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let unit = |name, unit: &str| probe(ID, name, ProbeKind::Unit { unit: unit.to_owned() });
-        vec![unit("runs", UNIT), unit("keeper", KEEPER), capacity::disk(ID, DATA)]
+        vec![unit("runs", UNIT), unit("keeper", NODE_DAEMON_UNIT), capacity::disk(ID, DATA)]
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
@@ -373,9 +373,9 @@ mod tests {
                 answers: [(FactQuery::from(host_network::routes()).key(), Fact::File(Some(routes.to_owned())))].into(),
                 ..Facts::default()
             };
-            conflist(At { cluster: &cluster, host, facts: &facts })
+            conflist(HostFacts { cluster: &cluster, host, facts: &facts })
         };
-        let unchanged = conflist(At { cluster: &cluster, host, facts: &Facts::default() });
+        let unchanged = conflist(HostFacts { cluster: &cluster, host, facts: &Facts::default() });
         assert!(unchanged.contains("\"hairpinMode\": true,\n      \"ipam\""), "{unchanged}");
         assert_eq!([network(1500, 1500), network(9000, 9000), network(9000, 1500)], [unchanged.as_str(); 3]);
         for (own, uplink, expected) in [(1450, 1450, 1450), (1450, 1500, 1450), (9000, 1400, 1400)] {
@@ -388,14 +388,14 @@ mod tests {
     fn the_pods_of_a_platform_with_a_database_notice_a_lost_server() {
         let tuning = |preset| {
             let cluster = model::parse(model::preset(preset)).unwrap();
-            let text = conflist(At { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
+            let text = conflist(HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
             serde_json::from_str::<serde_json::Value>(&text).unwrap()["plugins"][1]["sysctl"].clone()
         };
         assert_eq!(tuning(model::Preset::Rainbond6)["net.ipv4.tcp_keepalive_time"], "10");
         assert!(tuning(model::Preset::Kubernetes).is_null() && tuning(model::Preset::Rancher2).is_null());
     }
 
-    fn conflist(at: At<'_>) -> String {
+    fn conflist(at: HostFacts<'_>) -> String {
         let content = |resource| match resource {
             Resource::File { path, content, .. } if path.ends_with("00-quorate.conflist") => Some(content),
             _ => None,
@@ -410,7 +410,7 @@ mod tests {
         assert!(Runtime.extra_queries(&cluster, host).contains(&query));
         for missing in [None, Some(Note::new("preflight-kernel-modules"))] {
             let facts = Facts { answers: [(query.key(), Fact::Obstacle(missing.clone()))].into(), ..Facts::default() };
-            let findings = Runtime.host_findings(At { cluster: &cluster, host, facts: &facts });
+            let findings = Runtime.host_findings(HostFacts { cluster: &cluster, host, facts: &facts });
             let error = findings.into_iter().find(|finding| finding.severity == Severity::Error);
             assert_eq!(error.map(|finding| finding.note), missing);
         }

@@ -8,7 +8,7 @@ use wire::{FactQuery, Note};
 
 use super::nodes::{reachable_nodes, roles};
 use super::{upgrade_path, upstream};
-use crate::component::{At, ClusterFacts};
+use crate::component::{ClusterFacts, HostFacts};
 
 const ETCD: &str = "etcd-server";
 const CONTAINERD: &str = super::image::CONTAINERD.name;
@@ -22,7 +22,7 @@ pub(super) fn offered_etcd() -> Query<Versions> {
 }
 
 /// Why a control plane node's etcd version is unsupported.
-pub(super) fn etcd_refusal(at: At<'_>) -> Option<Note> {
+pub(super) fn etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
     if let Some(version) = upstream::etcd_version(at.cluster) {
         return etcd_too_old(at, &version.to_string());
     }
@@ -31,7 +31,7 @@ pub(super) fn etcd_refusal(at: At<'_>) -> Option<Note> {
 }
 
 /// The same check for the version that the node would install.
-pub(super) fn offered_etcd_refusal(at: At<'_>) -> Option<Note> {
+pub(super) fn offered_etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
     let offered = at.fact(&offered_etcd()).filter(|_| upstream::etcd_version(at.cluster).is_none())?;
     let decided = etcd_refusal(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
     etcd_too_old(at, offered.get(ETCD).filter(|_| !decided)?)
@@ -55,8 +55,8 @@ pub(super) fn containerd_queries() -> [FactQuery; 2] {
 }
 
 /// The version of the host's own containerd, unless an image has replaced it.
-fn installed_containerd_version(at: At<'_>) -> Option<String> {
-    if super::image::CONTAINERD.is_taken(&at.facts.owned) {
+fn installed_containerd_version(at: HostFacts<'_>) -> Option<String> {
+    if super::image::CONTAINERD.is_from_image(&at.facts.owned) {
         return None;
     }
     let text = at.fact(&installed_containerd())?.as_ref().ok()?;
@@ -65,17 +65,17 @@ fn installed_containerd_version(at: At<'_>) -> Option<String> {
 }
 
 /// Why a node's containerd and kubelet would have no CRI version in common.
-pub(super) fn containerd_refusal(at: At<'_>) -> Option<Note> {
+pub(super) fn containerd_refusal(at: HostFacts<'_>) -> Option<Note> {
     cri_mismatch(at, &expected_containerd(at)?)
 }
 
 /// A warning if containerd's maintainers do not support the pair.
-pub(super) fn unsupported_containerd(at: At<'_>) -> Option<Note> {
+pub(super) fn unsupported_containerd(at: HostFacts<'_>) -> Option<Note> {
     let version = Version::of_package(&expected_containerd(at)?)?;
     upgrade_path::unsupported_containerd(at.cluster.kubernetes.as_ref()?, version)
 }
 
-fn expected_containerd(at: At<'_>) -> Option<String> {
+fn expected_containerd(at: HostFacts<'_>) -> Option<String> {
     match upstream::runtime_versions(at.cluster) {
         Some(versions) => Some(versions.containerd.to_string()),
         // The image may provide another version.
@@ -84,12 +84,12 @@ fn expected_containerd(at: At<'_>) -> Option<String> {
     }
 }
 
-fn hosts_containerd(at: At<'_>) -> Option<String> {
+fn hosts_containerd(at: HostFacts<'_>) -> Option<String> {
     installed_containerd_version(at).or_else(|| at.fact(&offered_containerd())?.get(CONTAINERD).cloned())
 }
 
 /// Why an image's etcd or containerd cannot be used. A newer containerd on the host may have migrated its database.
-pub(super) fn image_refusal(at: At<'_>, image: &Image) -> Option<Note> {
+pub(super) fn image_refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
     let runtime = || {
         if upstream::runtime_versions(at.cluster).is_some() {
             return None;
@@ -106,7 +106,7 @@ pub(super) fn image_refusal(at: At<'_>, image: &Image) -> Option<Note> {
         .or_else(runtime)
 }
 
-fn cri_mismatch(at: At<'_>, version: &str) -> Option<Note> {
+fn cri_mismatch(at: HostFacts<'_>, version: &str) -> Option<Note> {
     let kubernetes = at.cluster.kubernetes.as_ref()?;
     let [major, its_minor, ..] = numbers(version)[..] else { return None };
     let needs = match (kubernetes.minor, major, its_minor) {
@@ -122,7 +122,7 @@ fn cri_mismatch(at: At<'_>, version: &str) -> Option<Note> {
     )
 }
 
-fn etcd_too_old(at: At<'_>, version: &str) -> Option<Note> {
+fn etcd_too_old(at: HostFacts<'_>, version: &str) -> Option<Note> {
     let kubernetes = at.cluster.kubernetes.as_ref()?;
     let oldest = match kubernetes.minor {
         ..31 => [3, 4, 13],
@@ -137,7 +137,7 @@ fn etcd_too_old(at: At<'_>, version: &str) -> Option<Note> {
 
 /// The version that the control plane changes from, if any, or why the change is refused.
 pub(super) fn check_upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Option<String>, Note> {
-    let masters: Vec<_> = reachable_nodes(view, view.cluster.masters()).collect();
+    let masters: Vec<_> = reachable_nodes(view, view.cluster.control_plane_nodes()).collect();
     let versions: Vec<&str> =
         masters.iter().filter_map(|(_, has)| Some(has.master.as_ref()?.version.as_str())).collect();
     let minors = || versions.iter().filter_map(|version| minor(version));
@@ -157,7 +157,7 @@ pub(super) fn check_upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Resu
         return Ok(from);
     }
     // An unreachable node would return with an API server older than the kubelets, which connect to all of them.
-    let absent = view.absent(&view.cluster.masters());
+    let absent = view.absent(&view.cluster.control_plane_nodes());
     if !absent.is_empty() {
         return refuse("absent", absent.iter().map(|host| host.name.as_str()).collect());
     }
@@ -181,7 +181,7 @@ pub(super) fn check_upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Resu
 
 /// Whether no kubelet has this minor version yet, which means that no run has seen it on all control plane nodes.
 fn all_kubelets_lag(view: ClusterFacts<'_>, wanted: &Kubernetes) -> bool {
-    let masters = reachable_nodes(view, view.cluster.masters()).filter(|(_, has)| has.master.is_some());
+    let masters = reachable_nodes(view, view.cluster.control_plane_nodes()).filter(|(_, has)| has.master.is_some());
     let mut minors = masters.filter_map(|(_, has)| minor(has.kubelet.as_ref()?)).peekable();
     minors.peek().is_some() && minors.all(|its| its < wanted.minor)
 }

@@ -11,7 +11,7 @@ use wire::{Resource, UnitEffect};
 use crate::registry::pair;
 use crate::shared::addresses::proxy;
 use crate::shared::units::CONTAINERD as UNIT;
-use crate::shared::{plain_file, touch};
+use crate::shared::{plain_file, trigger};
 
 /// The packages that upstream releases replace.
 const REPLACED_PACKAGES: [&str; 2] = ["containerd", "containernetworking-plugins"];
@@ -53,7 +53,7 @@ pub(super) fn runtime_resources(cluster: &Cluster) -> Vec<Resource> {
     let unit = plain_file(
         &format!("{}/{UNIT}", wire::LOCAL_UNITS),
         include_str!("containerd.service").to_owned(),
-        touch(UNIT, UnitEffect::Restart),
+        trigger(UNIT, UnitEffect::Restart),
     );
     let (ctr, list) =
         (format!("{}/ctr", Project::Containerd.link()), |words: &[&str]| words.iter().map(|&w| w.to_owned()).collect());

@@ -11,7 +11,7 @@ use crate::storage::export;
 /// The mount point of the storage class's volumes on all nodes.
 pub(super) fn mount(cluster: &Cluster) -> Option<&str> {
     cluster.kubernetes.as_ref()?.storage_class.as_ref()?;
-    cluster.storage.as_ref()?.mount_on(&cluster.masters().first()?.name)
+    cluster.storage.as_ref()?.mount_on(&cluster.control_plane_nodes().first()?.name)
 }
 
 fn all_mount(cluster: &Cluster, path: &str) -> bool {

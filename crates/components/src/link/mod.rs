@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use model::{Cluster, Host, Network, ServiceLink};
 use wire::link::MonitoredLink;
 use wire::query::{self, Query};
-use wire::{AGENT_PORT, FactQuery, Fault, Note, Opening, Probe, ProbeKind, Traffic};
+use wire::{AGENT_PORT, FactQuery, Fault, FirewallRule, Note, Probe, ProbeKind, Traffic};
 
 use crate::component::*;
 use crate::database::mode;
@@ -73,9 +73,9 @@ fn link_probe(ServiceLink { network, address }: ServiceLink<'_>) -> Probe {
 }
 
 /// The agents probe each other on every service network.
-pub(crate) fn firewall_rules(cluster: &Cluster, host: &Host) -> Vec<Opening> {
+pub(crate) fn firewall_rules(cluster: &Cluster, host: &Host) -> Vec<FirewallRule> {
     let opening = |link: ServiceLink<'_>| {
-        Opening::required(Traffic::Tcp([AGENT_PORT].into()), addresses_on(cluster, link.network))
+        FirewallRule::required(Traffic::Tcp([AGENT_PORT].into()), addresses_on(cluster, link.network))
     };
     cluster.service_links(host).into_iter().map(opening).collect()
 }
@@ -87,7 +87,7 @@ fn reply_route(address: IpAddr) -> Query<Result<String, String>> {
     query::printed(["ip", "route", "get", client, "from", &address.to_string()].map(str::to_owned).into(), None)
 }
 
-fn finding(at: At<'_>, link: ServiceLink<'_>) -> Option<Finding> {
+fn finding(at: HostFacts<'_>, link: ServiceLink<'_>) -> Option<Finding> {
     let interface = at.interface_with(link.address)?;
     let note = |code| Note::new(code).with("network", &link.network.name).with("interface", interface);
     if at.interface() == Some(interface) {
@@ -115,7 +115,7 @@ impl Preflight for Links {
         host.service_addresses.iter().map(|address| reply_route(*address).into()).collect()
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         at.cluster.service_links(at.host).into_iter().filter_map(|link| finding(at, link)).collect()
     }
 }
@@ -124,7 +124,7 @@ impl Membership for Links {
     /// Without the address, the interface for the virtual IPs is unknown.
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let refusal = |host: &Host| {
-            let at = At { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
+            let at = HostFacts { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
             // A machine that lacks the cluster address too is reported as the wrong machine.
             at.interface()?;
             let missing = host.service_addresses.iter().find(|address| at.interface_with(**address).is_none())?;

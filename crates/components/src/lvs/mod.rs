@@ -76,7 +76,7 @@ impl Component for Lvs {
         }]
     }
 
-    fn desired(&self, _at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, _at: HostFacts<'_>) -> Vec<Resource> {
         let unit = own_unit(DIRECTOR_UNIT, include_str!("director.service").to_owned(), UnitEffect::Reload);
         std::iter::once(Resource::package("ipvsadm")).chain(unit).collect()
     }
@@ -107,7 +107,7 @@ impl FailureModel for Lvs {
             }
         };
         placement::lvs_endpoints(cluster)
-            .map(|(endpoint, vip, lvs)| (self.0.behind(endpoint), rule(vip, lvs)))
+            .map(|(endpoint, vip, lvs)| (self.0.endpoint_capability(endpoint), rule(vip, lvs)))
             .collect()
     }
 }

@@ -34,7 +34,7 @@ impl Component for Names {
         cluster.hosts.iter().collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let content = memo::get(at.cluster, "names.block", || hosts_block(at.cluster));
         vec![Resource::Block { path: HOSTS_FILE.into(), marker: at.cluster.name.clone(), content: content.to_string() }]
     }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use minijinja::context;
 use model::{Cluster, Host, HostName, Part, Role, Ssh, SshAuth, Template, Variable};
 use serde::{Deserialize, Serialize};
-use wire::{Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
 use crate::shared::ids::NOTIFY as ID;
@@ -58,9 +58,9 @@ pub fn secret_file(name: &str) -> PathBuf {
 }
 
 /// The restart that a new binary requires, if the host runs a notifier.
-pub(crate) fn restart_trigger(cluster: &Cluster, host: &Host) -> Option<Touch> {
+pub(crate) fn restart_trigger(cluster: &Cluster, host: &Host) -> Option<UnitTrigger> {
     let here = memo::runs_on(&Notify, cluster, host);
-    here.then(|| Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart })
+    here.then(|| UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart })
 }
 
 /// The cluster as a notifier sees it: enough to derive every alert, and nothing else to leak or to restart for. Its
@@ -95,7 +95,7 @@ pub fn redacted(cluster: &Cluster) -> Cluster {
 }
 
 /// The daemon and its configuration. Deployed in the agent's steps, which install the binary that both run.
-pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
+pub(crate) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
     let Some(touch) = restart_trigger(at.cluster, at.host) else { return vec![] };
     let cluster = redacted(at.cluster);
     let secret = |(name, _): (String, _)| {

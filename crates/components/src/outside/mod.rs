@@ -33,7 +33,7 @@ impl FailureModel for Outside {
         found.extend(database_dependency(cluster).map(|what| (Capability::Database, what)));
         found.extend(storage_dependency(cluster).map(|what| (Capability::Storage, what)));
         for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && dns::answers_for_its_name(cluster))) {
-            let further = endpoint_dependency(endpoint).map(|what| (self.0.behind(endpoint), what));
+            let further = endpoint_dependency(endpoint).map(|what| (self.0.endpoint_capability(endpoint), what));
             // An external database's endpoint may duplicate the database's own entry.
             found.extend(further.filter(|f| !found.contains(f)));
         }

@@ -12,7 +12,7 @@ use crate::shared::{Catalog, addresses, probe};
 
 /// The balancer's backends.
 pub fn hosts<'c>(catalog: Catalog, cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> {
-    match catalog.behind(endpoint) {
+    match catalog.endpoint_capability(endpoint) {
         Capability::Database | Capability::Reads => cluster.database_members(),
         Capability::Control if !endpoint.proxied => cluster.with_role(Role::Control),
         Capability::Artifacts => cluster.with_role(Role::Bootstrap),
@@ -38,7 +38,7 @@ fn expected_response(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, p
         gateways,
     };
     let dce = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Dce);
-    Some(match catalog.behind(endpoint) {
+    Some(match catalog.endpoint_capability(endpoint) {
         _ if endpoint.ports_by == Owner::Platform => ExpectedResponse::KeptConnection,
         // DCE's MetalLB claims such an address.
         _ if gateways == 0 || (dce && endpoint.name == model::PLATFORM && !endpoint.proxied) => return None,

@@ -7,12 +7,12 @@ use std::net::SocketAddr;
 
 use model::{Cluster, Endpoint, EndpointKind, Host, HostName, Owner, Role};
 use wire::balancer::Address;
-use wire::reach::Choice;
+use wire::reach::ElectionGroup;
 use wire::{AGENT_PORT, Probe, ProbeKind};
 
 use crate::component::Capability;
 use crate::gateway::{page, placement, proxy};
-use crate::shared::agent_config::{Place, Reach, Witness};
+use crate::shared::agent_config::{PublishedAddress, Reach, Witness};
 use crate::shared::ids::ENDPOINT;
 use crate::shared::{Catalog, memo};
 
@@ -38,7 +38,9 @@ pub fn published(catalog: Catalog, cluster: &Cluster) -> Vec<Published<'_>> {
 fn published_port<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Published<'c>> {
     let own = |address: SocketAddr| (probe_kind(catalog, endpoint, cluster, address), address.into());
     // The response of a control plane from another installer is unknown.
-    let known = endpoint.proxied || cluster.kubernetes.is_some() || catalog.behind(endpoint) != Capability::Control;
+    let known = endpoint.proxied
+        || cluster.kubernetes.is_some()
+        || catalog.endpoint_capability(endpoint) != Capability::Control;
     let (kind, address) = match &endpoint.kind {
         EndpointKind::Vip(vip) => own((vip.address, port).into()),
         EndpointKind::Host { host } if known => own((cluster.host(host)?.address, port).into()),
@@ -55,7 +57,7 @@ fn published_port<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoin
 /// The functional check of a published port: a database greeting or a gateway response. For the operator's own servers,
 /// it only checks that they listen.
 pub(crate) fn probe_kind(catalog: Catalog, endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
-    match catalog.behind(endpoint) {
+    match catalog.endpoint_capability(endpoint) {
         Capability::Database | Capability::Reads => ProbeKind::SqlGreeting { address },
         _ if placement::serves(cluster, endpoint) => proxy::frontend_probe(cluster, endpoint, address, None),
         _ if endpoint.name != model::PLATFORM || endpoint.ports_by == Owner::Platform => ProbeKind::Listens { address },
@@ -69,7 +71,7 @@ pub fn used_by_hosts(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -
     // A service that Quorate does not start may use the database without declaring it.
     let may_ask =
         |service: &model::Service| service.uses_database() || (service.run.is_none() && !service.hosts().is_empty());
-    match catalog.behind(endpoint) {
+    match catalog.endpoint_capability(endpoint) {
         Capability::Database | Capability::Reads => workloads || cluster.services.iter().any(may_ask),
         Capability::Control => workloads,
         Capability::Artifacts => endpoint.pair,
@@ -83,12 +85,12 @@ pub fn gateways_of<'c>(cluster: &'c Cluster, endpoint: &'c Endpoint) -> impl Ite
     cluster.hosts.iter().filter(answers).map(|host| &host.name)
 }
 
-fn elections(catalog: Catalog, cluster: &Cluster) -> Vec<Choice> {
+fn elections(catalog: Catalog, cluster: &Cluster) -> Vec<ElectionGroup> {
     catalog.all().iter().flat_map(|c| c.monitoring().elections(cluster)).collect()
 }
 
 /// The hosts whose agents exchange results: all candidates, and others up to [`MIN_WITNESSES`].
-fn witnesses(cluster: &Cluster, choices: &[Choice]) -> Vec<HostName> {
+fn witnesses(cluster: &Cluster, choices: &[ElectionGroup]) -> Vec<HostName> {
     let chosen = |h: &&Host| choices.iter().flat_map(|c| &c.candidates).any(|c| c.host == h.name.as_str());
     let (mut candidates, others): (Vec<&Host>, Vec<&Host>) = cluster.hosts.iter().partition(chosen);
     let missing = MIN_WITNESSES.saturating_sub(candidates.len());
@@ -116,7 +118,7 @@ pub(crate) fn agent_settings(catalog: Catalog, cluster: &Cluster, host: &Host) -
             !crate::shared::placement::cannot_probe(cluster, p.endpoint, host)
                 && !matches!(p.probe.kind, ProbeKind::Balancer { .. })
         })
-        .filter_map(|p| Some(Place { name: p.probe.name, address: p.address.literal()? }))
+        .filter_map(|p| Some(PublishedAddress { name: p.probe.name, address: p.address.literal()? }))
         .collect();
     Some(Reach { witnesses, choices, published })
 }

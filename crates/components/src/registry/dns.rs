@@ -7,12 +7,12 @@ use model::{Bootstrap, BootstrapDns, Cluster};
 use wire::engines::Image;
 use wire::query::{self, Query};
 use wire::registry::{RECORD, RUNTIME, Service, reverse};
-use wire::service::{Escape, Piece};
+use wire::service::{Escape, SecretPiece};
 use wire::{FactQuery, Note, Resource, UnitEffect};
 
 use super::pair;
-use crate::component::{At, Package, package};
-use crate::shared::{own_unit, plain_file, render, secret_resource, touch};
+use crate::component::{HostFacts, Package, package};
+use crate::shared::{own_unit, plain_file, render, secret_resource, trigger};
 
 const UNIT: &str = "quorate-bootstrap-dns.service";
 pub(super) const PACKAGED_UNIT: &str = "named.service";
@@ -64,23 +64,23 @@ pub(super) fn queries(cluster: &Cluster) -> impl Iterator<Item = FactQuery> {
         .chain(unit(cluster).map(|_| FactQuery::Unit(PACKAGED_UNIT.to_owned())))
 }
 
-fn missing_packages(at: At<'_>) -> Vec<&'static str> {
+fn missing_packages(at: HostFacts<'_>) -> Vec<&'static str> {
     required_packages(at.cluster)
-        .filter(|(package, query)| at.fact(query) != Some(&true) || package::is_taken(package, &at.facts.owned))
+        .filter(|(package, query)| at.fact(query) != Some(&true) || package::is_from_image(package, &at.facts.owned))
         .map(|(package, _)| package)
         .collect()
 }
 
 /// The refusal if neither the host nor the image has a required package.
-pub(super) fn missing_package_refusal(at: At<'_>, image: &Image) -> Option<Note> {
+pub(super) fn missing_package_refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
     let missing: Vec<_> = missing_packages(at).into_iter().filter(|package| !image.has(package)).collect();
     (!missing.is_empty()).then(|| Note::new("bootstrap-no-bind").with("packages", missing.join(", ")))
 }
 
-pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
+pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     let Some(dns) = settings(at.cluster) else { return vec![] };
     let own = dns.server.is_none();
-    let restart = || if own { touch(UNIT, UnitEffect::Restart) } else { vec![] };
+    let restart = || if own { trigger(UNIT, UnitEffect::Restart) } else { vec![] };
     let key = dns.server.as_ref().map_or(KEY, |server| &server.key);
     let mut resources: Vec<_> = missing_packages(at).into_iter().map(Resource::package).collect();
     resources.push(secret_resource(
@@ -89,9 +89,9 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         0o640,
         Bootstrap::DNS_KEY,
         vec![
-            Piece::Text(format!("key \"{key}\" {{ algorithm hmac-sha256; secret \"")),
-            Piece::Secret(Bootstrap::DNS_KEY.to_owned(), Escape::None),
-            Piece::Text("\"; };\n".to_owned()),
+            SecretPiece::Text(format!("key \"{key}\" {{ algorithm hmac-sha256; secret \"")),
+            SecretPiece::Secret(Bootstrap::DNS_KEY.to_owned(), Escape::None),
+            SecretPiece::Text("\"; };\n".to_owned()),
         ],
         restart(),
     ));
@@ -104,7 +104,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     };
     let values = context! {
         name => service.name.as_str(), ttl => dns.ttl_s, key, key_file => key_file(dns), own => at.host.address.to_string(),
-        record => format!("{RUNTIME}/{RECORD}"), ipv4 => at.host.address.is_ipv4(), pair => at.cluster.pair().iter().map(member).collect::<Vec<_>>(),
+        record => format!("{RUNTIME}/{RECORD}"), ipv4 => at.host.address.is_ipv4(), pair => at.cluster.bootstrap_hosts().iter().map(member).collect::<Vec<_>>(),
     };
     let text = |template| render(template, values.clone());
     resources.extend([

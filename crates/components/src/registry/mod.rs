@@ -61,7 +61,7 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     }
     let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
     let spread = cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));
-    if let [primary, standby] = cluster.pair()[..]
+    if let [primary, standby] = cluster.bootstrap_hosts()[..]
         && !spread
         && by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&standby.name.0))
     {
@@ -83,7 +83,7 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
 /// The DNS servers on which the sync daemons update the name, and its TTL in seconds.
 pub fn name_servers(cluster: &Cluster) -> Option<(Vec<IpAddr>, u32)> {
     let dns = dns::settings(cluster)?;
-    let own = || cluster.pair().iter().map(|host| host.address).collect();
+    let own = || cluster.bootstrap_hosts().iter().map(|host| host.address).collect();
     Some((dns.server.as_ref().map_or_else(own, |server| vec![server.address]), dns.ttl_s))
 }
 
@@ -93,7 +93,7 @@ pub fn changes(before: &Cluster, after: &Cluster) -> Option<Note> {
     match service(after) {
         None => Some(Note::new("plan-bootstrap-ends").with("name", was).with("directory", DIRECTORY)),
         Some(now) if now != was => Some(Note::new("plan-bootstrap-renamed").with("name", was).with("new", now)),
-        Some(_) => match (&before.pair()[..], &after.pair()[..]) {
+        Some(_) => match (&before.bootstrap_hosts()[..], &after.bootstrap_hosts()[..]) {
             ([_, _], [_]) => Some(Note::new("plan-bootstrap-alone")),
             ([_, standby], [primary, _]) if standby.name == primary.name => {
                 Some(Note::new("plan-bootstrap-primary").with("host", &primary.name))
@@ -128,7 +128,7 @@ fn clash(pair: &Pair, cluster: &Cluster, host: &Host) -> Option<Note> {
 
 /// A foreign nginx or BIND on one of the pair's ports. Preflight would accept it by its process name, and two BINDs
 /// would even share the port.
-fn foreign_listener(pair: &Pair, At { cluster, host, facts }: At<'_>) -> Option<Note> {
+fn foreign_listener(pair: &Pair, HostFacts { cluster, host, facts }: HostFacts<'_>) -> Option<Note> {
     let own = pair.ports(cluster, host);
     let in_the_way = |found: &&wire::facts::Listening| {
         let bound = found.address.is_unspecified() || found.address == host.address || cluster.is_vip(found.address);
@@ -173,14 +173,14 @@ const DESCRIPTOR: Descriptor = Descriptor {
 
 impl Component for Pair {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        cluster.pair()
+        cluster.bootstrap_hosts()
     }
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         servers::queries().chain(dns::queries(cluster)).collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(service) = service(at.cluster) else { return vec![] };
         let mut resources = servers::desired(at, &service);
         resources.extend(dns::desired(at, &service));
@@ -216,7 +216,7 @@ impl Component for Pair {
 }
 
 impl Preflight for Pair {
-    fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
+    fn image_refusal(&self, at: HostFacts<'_>, image: &Image) -> Option<Note> {
         dns::missing_package_refusal(at, image)
     }
 }
@@ -224,14 +224,14 @@ impl Preflight for Pair {
 impl Membership for Pair {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let refused = |host: &Host| {
-            let at = At { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
+            let at = HostFacts { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
             Some((
                 host.name.clone(),
                 Start::Refused(clash(self, view.cluster, host).or_else(|| foreign_listener(self, at))?),
             ))
         };
         MembershipPlan {
-            starts: view.cluster.pair().into_iter().filter_map(refused).collect(),
+            starts: view.cluster.bootstrap_hosts().into_iter().filter_map(refused).collect(),
             ..MembershipPlan::default()
         }
     }
@@ -250,7 +250,7 @@ impl FailureModel for Pair {
             EndpointKind::Vip(_) => None,
             EndpointKind::Host { host } => Some(Rule::up(ID, host)),
             EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
-                Some(Rule::Any(cluster.pair().iter().map(|host| Rule::up(ID, &host.name)).collect()))
+                Some(Rule::Any(cluster.bootstrap_hosts().iter().map(|host| Rule::up(ID, &host.name)).collect()))
             }
         });
         rule.map(|rule| (Capability::Artifacts, rule)).into_iter().collect()
@@ -287,7 +287,7 @@ impl Monitoring for Pair {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("max({}) > {STANDBY_LIMIT_S}", STANDBY.name);
         let standby = AlertRule { name: "standby", expression, hold_s: 60, critical: false };
-        cluster.pair().get(1).map(|_| standby).into_iter().collect()
+        cluster.bootstrap_hosts().get(1).map(|_| standby).into_iter().collect()
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {

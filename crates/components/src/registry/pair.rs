@@ -3,7 +3,7 @@
 use model::Cluster;
 use wire::{Resource, query};
 
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::addresses;
 
 pub use addresses::pair_service as service;
@@ -18,7 +18,7 @@ pub fn folder(registry: &str) -> String {
 }
 
 /// Disables a package's own unit, unless it is running.
-pub(super) fn disable_if_inactive(at: At<'_>, unit: &str) -> Option<Resource> {
+pub(super) fn disable_if_inactive(at: HostFacts<'_>, unit: &str) -> Option<Resource> {
     let runs = at.fact(&query::unit(unit)).is_some_and(|unit| unit.active == "active");
     (!runs).then(|| Resource::Unit { name: unit.to_owned(), enabled: false, active: false })
 }

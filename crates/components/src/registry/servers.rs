@@ -9,17 +9,17 @@ use wire::registry::{
     UPLOAD_PASSWORD, UPLOAD_SOCKET, UPLOADS, WitnessSettings,
 };
 use wire::resource::Certificate;
-use wire::service::{Escape, Piece};
+use wire::service::{Escape, SecretPiece};
 use wire::{FactQuery, Resource, UnitEffect};
 
 use super::dns;
 use super::pair::{self, disable_if_inactive, takes_uploads};
-use crate::component::{At, Package};
+use crate::component::{HostFacts, Package};
 use crate::gateway::{page, placement};
 use crate::shared::units::BOOTSTRAP as WEB_UNIT;
 use crate::shared::{
     addresses, agent_config, credentials, directory, kernel_settings, own_unit, plain_file, render, secret_resource,
-    touch,
+    trigger,
 };
 
 pub(crate) const REGISTRY_UNIT: &str = "quorate-bootstrap-registry.service";
@@ -42,7 +42,7 @@ pub(super) fn queries() -> impl Iterator<Item = FactQuery> {
     [page::UNIT, PACKAGED_REGISTRY_UNIT].into_iter().map(|unit| FactQuery::Unit(unit.to_owned()))
 }
 
-pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
+pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     let vips = at.cluster.vips().filter(|(endpoint, _)| endpoint.pair).map(|(_, vip)| vip.address);
     let addresses = std::iter::once(at.host.address).chain(vips);
     let values = context! {
@@ -52,7 +52,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         takes_uploads => takes_uploads(at.cluster), uploads => UPLOADS, socket => UPLOAD_SOCKET, anonymous => ANONYMOUS,
     };
     let text = |template| render(template, values.clone());
-    let reload = || touch(WEB_UNIT, UnitEffect::Reload);
+    let reload = || trigger(WEB_UNIT, UnitEffect::Reload);
     let certificates = format!("{CONFIGURATION}/tls");
     let name = format!("bootstrap.{}.{}", at.host.name, at.cluster.name);
     let certificate = credentials::certificate(at, (&certificates, "server"), "root", name, reload());
@@ -67,7 +67,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         plain_file(
             &format!("{CONFIGURATION}/registry.yml"),
             text(include_str!("registry.yml.j2")),
-            touch(REGISTRY_UNIT, UnitEffect::Restart),
+            trigger(REGISTRY_UNIT, UnitEffect::Restart),
         ),
         // The daemon rereads it, so no restart is needed.
         plain_file(SETTINGS, agent_config::text(&settings(at, service)), vec![]),
@@ -78,7 +78,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
             "root",
             0o600,
             model::Bootstrap::UPLOAD_PASSWORD_SECRET,
-            vec![Piece::Secret(model::Bootstrap::UPLOAD_PASSWORD_SECRET.to_owned(), Escape::None)],
+            vec![SecretPiece::Secret(model::Bootstrap::UPLOAD_PASSWORD_SECRET.to_owned(), Escape::None)],
             vec![],
         )
     }));
@@ -94,8 +94,8 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
 }
 
 /// The name, and the addresses of both hosts (DCE-5, DCE-6).
-fn subjects(at: At<'_>, service: &Service) -> Vec<String> {
-    let mut subjects: Vec<_> = at.cluster.pair().iter().map(|host| host.address.to_string()).collect();
+fn subjects(at: HostFacts<'_>, service: &Service) -> Vec<String> {
+    let mut subjects: Vec<_> = at.cluster.bootstrap_hosts().iter().map(|host| host.address.to_string()).collect();
     subjects.push(service.name.clone());
     if let Some(endpoint) = at.cluster.pair_endpoint() {
         subjects
@@ -107,8 +107,8 @@ fn subjects(at: At<'_>, service: &Service) -> Vec<String> {
     subjects
 }
 
-fn settings(At { cluster, host, .. }: At<'_>, service: &Service) -> Settings {
-    let pair = cluster.pair();
+fn settings(HostFacts { cluster, host, .. }: HostFacts<'_>, service: &Service) -> Settings {
+    let pair = cluster.bootstrap_hosts();
     let member = |host: &model::Host| Member { host: host.name.to_string(), address: host.address };
     let front = match (cluster.pair_endpoint().map(|endpoint| &endpoint.kind), dns::settings(cluster)) {
         (Some(EndpointKind::Vip(vip)), _) => Front::Vip(vip.address),
@@ -130,13 +130,13 @@ fn settings(At { cluster, host, .. }: At<'_>, service: &Service) -> Settings {
 }
 
 fn witnesses(cluster: &model::Cluster) -> impl Iterator<Item = &model::Host> {
-    let pair = cluster.pair();
+    let pair = cluster.bootstrap_hosts();
     cluster.hosts.iter().filter(move |other| !pair.iter().any(|member| member.name == other.name)).take(MAX_WITNESSES)
 }
 
 /// `None` unless the host is a witness of two bootstrap hosts that accept uploads.
-pub(crate) fn witness_settings(At { cluster, host, .. }: At<'_>) -> Option<WitnessSettings> {
-    let pair: Vec<_> = cluster.pair().iter().map(|member| member.address).collect();
+pub(crate) fn witness_settings(HostFacts { cluster, host, .. }: HostFacts<'_>) -> Option<WitnessSettings> {
+    let pair: Vec<_> = cluster.bootstrap_hosts().iter().map(|member| member.address).collect();
     let polls = takes_uploads(cluster) && pair.len() > 1 && witnesses(cluster).any(|other| other.name == host.name);
     pair::service(cluster).filter(|_| polls).map(|service| WitnessSettings { service, pair })
 }

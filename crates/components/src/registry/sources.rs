@@ -26,11 +26,11 @@ fn apt_query() -> Query<bool> {
 
 /// Warns if the host's resolvers do not include the pair. Only before its first run: afterwards a probe shows whether
 /// the name was delegated instead.
-fn resolver_warning(at: At<'_>) -> Option<Finding> {
+fn resolver_warning(at: HostFacts<'_>) -> Option<Finding> {
     let text = |path: &str| at.fact(&query::file(path)).map(|text| text.as_deref().unwrap_or_default());
     let resolv_conf = text(RESOLV_CONF).filter(|_| at.facts.owned.is_empty())?;
     let servers = resolvers::effective(resolv_conf, text(RESOLVED_UPSTREAM).unwrap_or_default());
-    let pair: Vec<_> = at.cluster.pair().iter().map(|host| host.address.to_string()).collect();
+    let pair: Vec<_> = at.cluster.bootstrap_hosts().iter().map(|host| host.address.to_string()).collect();
     let queries_pair = servers.iter().any(|resolver| pair.contains(&resolver.to_string()));
     let note = Note::new("bootstrap-to-be-asked").with("name", service(at.cluster)?.name);
     let note = note.with("resolvers", pair.join(", "));
@@ -48,7 +48,8 @@ fn probe(name: &str, check: Check) -> Probe {
 /// Fetches one artifact of each kind through the pair's name, as clients do (DCE-3, DCE-4, DCE-11).
 pub fn fetch_by_name_probe(cluster: &Cluster) -> Option<Probe> {
     let by_dns = matches!(cluster.pair_endpoint()?.kind, EndpointKind::Dns { .. });
-    let resolvers = cluster.pair().iter().filter(|_| dns::unit(cluster).is_some()).map(|host| host.address).collect();
+    let resolvers =
+        cluster.bootstrap_hosts().iter().filter(|_| dns::unit(cluster).is_some()).map(|host| host.address).collect();
     Some(probe("by-name", Check::ByName { service: service(cluster)?, by_dns, resolvers }))
 }
 
@@ -92,7 +93,7 @@ impl Component for Sources {
         vec![apt_query().into()]
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some((pair, service)) = at.cluster.bootstrap.as_ref().zip(service(at.cluster)) else { return vec![] };
         let mirrors: Vec<_> =
             pair.mirrors.iter().map(|name| context! { name => name.as_str(), folder => folder(name) }).collect();
@@ -136,7 +137,7 @@ impl Preflight for Sources {
         replaced.chain(files.map(|path| FactQuery::File(path.into()))).collect()
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let replaced = |registry: &String| {
             let path = hosts_toml(registry);
             let there = at.fact(&query::exists(&path)) == Some(&true);

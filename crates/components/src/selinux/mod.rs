@@ -29,7 +29,7 @@ impl Component for Selinux {
         cluster.hosts.iter().collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         // In every mode, so that the host can be switched to enforcing later.
         (!at.facts.selinux.is_empty()).then_some(Resource::SelinuxLabels).into_iter().collect()
     }
@@ -40,7 +40,7 @@ impl Preflight for Selinux {
         vec![login_context().into()]
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         if at.facts.selinux != "enforcing" {
             return vec![];
         }
@@ -76,7 +76,7 @@ mod tests {
             let context = Fact::File(Some(format!("user:role:{domain}:s0\0")));
             let answers = [(FactQuery::from(login_context()).key(), context)].into();
             let facts = Facts { selinux: mode.to_owned(), answers, ..Facts::default() };
-            let at = At { cluster, host: &cluster.hosts[0], facts: &facts };
+            let at = HostFacts { cluster, host: &cluster.hosts[0], facts: &facts };
             assert_eq!(Selinux.desired(at) == [Resource::SelinuxLabels], labelled, "{mode}");
             let notes: Vec<_> = Selinux.host_findings(at).iter().map(|found| found.note.to_string()).collect();
             assert_eq!(notes.join(", "), expected, "{mode}");

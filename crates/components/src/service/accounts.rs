@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use model::{Cluster, HostName, Service};
 use wire::service::{ACCOUNT, AccountId};
-use wire::{Facts, Note, Resource, Touch, UnitEffect};
+use wire::{Facts, Note, Resource, UnitEffect, UnitTrigger};
 
 use super::paths;
 use crate::component::agreement::{differences, differing_readings, most_common};
@@ -61,7 +61,7 @@ pub(super) fn agreement(view: ClusterFacts<'_>) -> Agreement {
             let current = id_on(facts);
             let id = chosen.or(current).unwrap_or(if taken.is_some() { free } else { common });
             let unit = services::enabled(service).filter(|_| current.is_some_and(|current| current != id));
-            let touches = Vec::from_iter(unit.map(|unit| Touch { unit, effect: UnitEffect::Restart }));
+            let touches = Vec::from_iter(unit.map(|unit| UnitTrigger { unit, effect: UnitEffect::Restart }));
             let account = Resource::ServiceUser { name: name.clone(), id, touches };
             if current.is_none() && !ID_RANGE.contains(&id.uid) {
                 // Before a package or another component allocates the same number.

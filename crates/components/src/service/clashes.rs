@@ -6,27 +6,27 @@ use model::{Cluster, Host};
 use wire::{Facts, Fault, Note, Resource};
 
 use super::{paths, uploads};
-use crate::component::{At, Port};
+use crate::component::{HostFacts, Port};
 use crate::platform::rancher;
 use crate::shared::Catalog;
 use crate::shared::ids::SERVICE as ID;
-use crate::shared::services::{self, checked};
+use crate::shared::services::{self, with_health_check};
 
 /// The first conflict that the cluster file alone shows, with its host.
 pub fn in_file(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
     let (facts, mut kinds) = (Facts::default(), BTreeSet::new());
     // Check only one of the hosts with the same roles and services; there may be thousands.
     let mut differ = cluster.hosts.iter().filter(|host| {
-        let services: Vec<_> = checked(cluster, host).map(|service| service.name.clone()).collect();
+        let services: Vec<_> = with_health_check(cluster, host).map(|service| service.name.clone()).collect();
         !services.is_empty() && kinds.insert((services, host.roles.clone()))
     });
-    differ.find_map(|host| Some((host, on_host(catalog, At { cluster, host, facts: &facts })?)))
+    differ.find_map(|host| Some((host, on_host(catalog, HostFacts { cluster, host, facts: &facts })?)))
 }
 
 /// The first port, unit or file that is used twice, or a version that cannot work with the database.
-pub(super) fn on_host(catalog: Catalog, at: At<'_>) -> Option<Note> {
-    let At { cluster, host, .. } = at;
-    if let Some(note) = checked(cluster, host).find_map(|service| rancher::too_old(cluster, service)) {
+pub(super) fn on_host(catalog: Catalog, at: HostFacts<'_>) -> Option<Note> {
+    let HostFacts { cluster, host, .. } = at;
+    if let Some(note) = with_health_check(cluster, host).find_map(|service| rancher::too_old(cluster, service)) {
         return Some(note);
     }
     let mut taken: BTreeMap<String, String> = BTreeMap::new();
@@ -50,7 +50,7 @@ pub(super) fn on_host(catalog: Catalog, at: At<'_>) -> Option<Note> {
         });
         taken.extend(ports.chain(units).chain(files).map(|what| (what, component.id().to_owned())));
     }
-    checked(cluster, host).find_map(|service| {
+    with_health_check(cluster, host).find_map(|service| {
         let files = service
             .run
             .iter()

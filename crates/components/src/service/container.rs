@@ -5,7 +5,7 @@ use wire::query::{self, Query};
 use wire::{FactQuery, Note, Resource};
 
 use super::paths::{environment_files, on_host};
-use crate::component::At;
+use crate::component::HostFacts;
 
 /// Both binary and package names. Only crun leaves containers in the unit's cgroup.
 const PODMAN: [&str; 2] = ["crun", "podman"];
@@ -23,13 +23,13 @@ pub(super) fn queries(runtime: Runtime) -> Vec<FactQuery> {
 }
 
 /// The packages to install. A host without a package source may already have the binaries.
-pub(super) fn packages(at: At<'_>, runtime: Runtime) -> impl Iterator<Item = Resource> {
+pub(super) fn packages(at: HostFacts<'_>, runtime: Runtime) -> impl Iterator<Item = Resource> {
     let lacks = move |name: &&str| runtime == Runtime::Podman && at.fact(&installed(name)) != Some(&true);
     PODMAN.into_iter().filter(lacks).map(Resource::package)
 }
 
 /// Quorate never installs Docker: it rewrites the host's packet filter, and platforms need specific versions.
-pub(super) fn missing_runtime(at: At<'_>, service: &Service) -> Option<Note> {
+pub(super) fn missing_runtime(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     service.run.as_ref()?.runtime().filter(|runtime| *runtime == Runtime::Docker)?;
     let there = at.fact(&query::unit(DOCKER_UNIT)).is_some_and(|unit| unit.exists);
     (!there).then(|| Note::new("service-no-docker").with("service", &service.name))
@@ -40,7 +40,7 @@ pub(super) fn name(server: &str) -> String {
 }
 
 /// The command that runs a server's container, up to its image.
-pub(super) fn command(at: At<'_>, name: &str, run: &Run, runtime: Runtime, volumes: &[String]) -> Vec<String> {
+pub(super) fn command(at: HostFacts<'_>, name: &str, run: &Run, runtime: Runtime, volumes: &[String]) -> Vec<String> {
     let start = match runtime {
         // In the unit's cgroup, so that systemd limits, freezes and stops it like any other service.
         Runtime::Podman => {

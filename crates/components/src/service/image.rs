@@ -4,14 +4,14 @@
 use std::collections::BTreeSet;
 
 use model::{Cluster, Part, Program, Service};
-use wire::engines::{Image, OF_SERVICES, directory};
+use wire::engines::{Image, SERVICES_ROOT, directory};
 use wire::{Note, Resource};
 
 use super::server;
 use super::values::Values;
-use crate::component::{At, Package};
+use crate::component::{HostFacts, Package};
 use crate::shared::images;
-use crate::shared::services::checked;
+use crate::shared::services::with_health_check;
 use crate::storage::ganesha;
 
 /// The packages of a service that an image can provide. A packaged unit needs the package's install scripts.
@@ -26,18 +26,18 @@ pub fn own_packages(cluster: &Cluster) -> BTreeSet<String> {
 }
 
 /// The root in this image that has all of a server's packages.
-fn root(at: At<'_>, service: &Service, image: &Image) -> Option<&'static str> {
+fn root(at: HostFacts<'_>, service: &Service, image: &Image) -> Option<&'static str> {
     if service.is_export() {
         return ganesha::GLUSTER.is_from(at, image).then_some("");
     }
     let packages = image_packages(service);
-    (!packages.is_empty() && packages.iter().all(|name| image.of_services.contains(name))).then_some(OF_SERVICES)
+    (!packages.is_empty() && packages.iter().all(|name| image.of_services.contains(name))).then_some(SERVICES_ROOT)
 }
 
 /// Why a host's services cannot use this image: a package comes from the image or from the package source, not both.
-pub(super) fn refusal(at: At<'_>, image: &Image) -> Option<Note> {
+pub(super) fn refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
     let (inside, outside): (Vec<_>, Vec<_>) =
-        checked(at.cluster, at.host).partition(|service| root(at, service, image).is_some());
+        with_health_check(at.cluster, at.host).partition(|service| root(at, service, image).is_some());
     outside.into_iter().find_map(|service| {
         let (has, lacks): (Vec<_>, Vec<_>) =
             image_packages(service).iter().partition(|name| image.of_services.contains(*name));
@@ -55,10 +55,10 @@ pub(super) fn refusal(at: At<'_>, image: &Image) -> Option<Note> {
 }
 
 /// A server's resources, from the image if that has its packages.
-pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image, packages: &[Package]) -> Vec<Resource> {
+pub(super) fn desired(at: HostFacts<'_>, of: Values<'_>, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let resources = server::desired(at, of);
     let Some(root) = root(at, of.service, image) else { return resources };
-    let mut resources = images::take_all(resources, image, packages);
+    let mut resources = images::packages_from_image(resources, image, packages);
     let root = directory(&image.digest).join(root);
     for unit in std::iter::once(of).chain(of.on_spare_port()).filter_map(server::unit_of) {
         images::bind_usr(&mut resources, at, &root, &unit, is_packaged(of.service));

@@ -31,7 +31,7 @@ use crate::gateway::proxy;
 use crate::shared::ids::{self, MOUNT, SERVICE as ID, service_leaf as leaf};
 use crate::shared::links::with_links;
 use crate::shared::placement::named_hosts;
-use crate::shared::services::{self, checked};
+use crate::shared::services::{self, with_health_check};
 use crate::shared::{Catalog, cgroups, directory};
 use crate::singleton::lease_controller;
 use crate::storage::ganesha;
@@ -77,20 +77,20 @@ pub fn routes_cut_off<'s, 'r>(service: &'s Service, reports: &'r Reports) -> Vec
 
 /// A service on this host whose memory is limited.
 fn memory_limited_service<'c>(cluster: &'c Cluster, host: &'c Host) -> Option<&'c Service> {
-    checked(cluster, host).find(|service| service.run.as_ref().is_some_and(|run| run.memory_mib.is_some()))
+    with_health_check(cluster, host).find(|service| service.run.as_ref().is_some_and(|run| run.memory_mib.is_some()))
 }
 
 /// The time zones that services on this host need a file for, each with the query for it.
 fn zone_files<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = (&'c String, Query<bool>)> {
-    let zones = checked(cluster, host).filter_map(|service| service.run.as_ref()?.time_zone.as_ref());
+    let zones = with_health_check(cluster, host).filter_map(|service| service.run.as_ref()?.time_zone.as_ref());
     zones.filter(|zone| needs_file(zone)).map(|zone| (zone, query::exists(format!("{ZONEINFO}/{zone}"))))
 }
 
 /// The resources of all services on a host; `of_server` returns those of one server.
-fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec<Resource> {
-    let At { cluster, host, .. } = at;
+fn resources(at: HostFacts<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec<Resource> {
+    let HostFacts { cluster, host, .. } = at;
     let mut resources = Vec::new();
-    for service in checked(cluster, host) {
+    for service in with_health_check(cluster, host) {
         let wanted = of_server(Values::new(cluster, host, service));
         for resource in std::iter::once(directory(DIRECTORY, "root", "root", 0o755)).chain(wanted) {
             if !resources.contains(&resource) {
@@ -99,14 +99,14 @@ fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec
         }
     }
     uploads::keep_moved(&mut resources);
-    if checked(cluster, host).any(Service::is_export) {
+    if with_health_check(cluster, host).any(Service::is_export) {
         resources.push(ganesha::packaged_unit_disabled());
     }
-    let units = checked(cluster, host).filter_map(services::enabled);
+    let units = with_health_check(cluster, host).filter_map(services::enabled);
     resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
     // An interrupted run may have left a spare server running.
     let on_spare_port =
-        checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).on_spare_port());
+        with_health_check(cluster, host).filter_map(|service| Values::new(cluster, host, service).on_spare_port());
     resources.extend(on_spare_port.filter_map(server::unit_of).map(|name| Resource::Unit {
         name,
         enabled: false,
@@ -140,7 +140,7 @@ impl Component for Services {
     }
 
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
-        if checked(cluster, host).next().is_some() { Deployable::Now } else { Deployable::Elsewhere }
+        if with_health_check(cluster, host).next().is_some() { Deployable::Now } else { Deployable::Elsewhere }
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
@@ -167,14 +167,14 @@ impl Component for Services {
                 }
             }
         };
-        checked(cluster, host).flat_map(of).collect()
+        with_health_check(cluster, host).flat_map(of).collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         resources(at, |of| server::desired(at, of))
     }
 
-    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+    fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         Some(resources(at, |of| image::desired(at, of, image, packages)))
     }
 
@@ -207,7 +207,7 @@ impl Component for Services {
             let volfile = service.is_export().then_some(Port::Tcp(wire::singleton::export::VOLFILE_PORT, Caller::Host));
             service.all_ports().map(|port| kind(port, caller)).chain(volfile).collect::<Vec<_>>()
         };
-        checked(cluster, host).flat_map(of).collect()
+        with_health_check(cluster, host).flat_map(of).collect()
     }
 }
 
@@ -220,7 +220,7 @@ impl Preflight for Services {
             .collect()
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let lacks = memory_limited_service(at.cluster, at.host)
             .and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
         let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&false));
@@ -234,7 +234,7 @@ impl Preflight for Services {
             .collect()
     }
 
-    fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
+    fn image_refusal(&self, at: HostFacts<'_>, image: &Image) -> Option<Note> {
         image::refusal(at, image)
     }
 
@@ -247,8 +247,8 @@ impl Membership for Services {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let cluster = view.cluster;
         let start = |host: &Host| {
-            let runs = || checked(cluster, host).filter(|service| service.run.is_some());
-            let new = runs().filter_map(services::enabled).all(|unit| !view.came_up(&host.name, &unit));
+            let runs = || with_health_check(cluster, host).filter(|service| service.run.is_some());
+            let new = runs().filter_map(services::enabled).all(|unit| !view.has_ever_started(&host.name, &unit));
             // The first server creates its tables alone. Hosts wait only for earlier hosts, so there is no cycle.
             let earlier = cluster.hosts.iter().take_while(|other| other.name != host.name).map(|other| &other.name);
             let first = |service: &Service| earlier.clone().find(|other| service.hosts().contains(other)).cloned();
@@ -263,17 +263,19 @@ impl Membership for Services {
                     },
                 )
             };
-            match view.facts.get(&host.name).and_then(|facts| obstacle(At { cluster, host, facts })) {
+            match view.facts.get(&host.name).and_then(|facts| obstacle(HostFacts { cluster, host, facts })) {
                 Some(note) => Start::Refused(note),
                 None if after.is_empty() && login.is_none() => Start::Plain,
                 None => Start::With { flags: login.into_iter().collect(), after },
             }
         };
-        let hosts = self.hosts(cluster).into_iter().filter(|host| checked(cluster, host).next().is_some());
-        let held =
-            |host| checked(cluster, host).filter(move |service| lease_controller::may_run_on(view, host, service));
-        let first =
-            hosts.clone().flat_map(|host| held(host).map(|s| (host.name.clone(), wire::singleton::keeper(&s.name))));
+        let hosts = self.hosts(cluster).into_iter().filter(|host| with_health_check(cluster, host).next().is_some());
+        let held = |host| {
+            with_health_check(cluster, host).filter(move |service| lease_controller::may_run_on(view, host, service))
+        };
+        let first = hosts
+            .clone()
+            .flat_map(|host| held(host).map(|s| (host.name.clone(), wire::singleton::lease_controller_unit(&s.name))));
         let first = first.collect();
         MembershipPlan {
             starts: hosts.map(|host| (host.name.clone(), start(host))).collect(),
@@ -284,7 +286,7 @@ impl Membership for Services {
 
     fn start_timeout_s(&self, view: ClusterFacts<'_>, host: &HostName, _start: &Start) -> Option<u64> {
         // One start each for the spare server, the new version, and a rollback to the former version.
-        let runs = checked(view.cluster, view.cluster.host(host)?).filter_map(|service| service.run.as_ref());
+        let runs = with_health_check(view.cluster, view.cluster.host(host)?).filter_map(|service| service.run.as_ref());
         let starts = |run: &Run| 2 + u64::from(run.spare_port.is_some());
         Some(runs.map(|run| starts(run) * u64::from(run.start_s + run.drain_s + 120)).sum::<u64>() + 300)
     }
@@ -334,9 +336,9 @@ impl FailureModel for Services {
     }
 
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
-        let ways = cluster
-            .routes()
-            .filter_map(|(s, route)| Some((s.capability, self.0.behind(cluster.endpoint(&route.endpoint)?))));
+        let ways = cluster.routes().filter_map(|(s, route)| {
+            Some((s.capability, self.0.endpoint_capability(cluster.endpoint(&route.endpoint)?)))
+        });
         let data = cluster.services.iter().filter(|s| s.uses_database()).map(|s| (s.capability, Capability::Database));
         let files = cluster.services.iter().filter(|s| s.uses_storage()).map(|s| (s.capability, Capability::Storage));
         let lease =
@@ -345,7 +347,9 @@ impl FailureModel for Services {
     }
 
     fn failure_modes(&self, cluster: &Cluster, host: &Host, part: &str) -> Vec<Fault> {
-        let Some(service) = checked(cluster, host).find(|service| leaf(&service.name) == part) else { return vec![] };
+        let Some(service) = with_health_check(cluster, host).find(|service| leaf(&service.name) == part) else {
+            return vec![];
+        };
         let mut failures = services::enabled(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
         // A Docker container keeps running without its client, and systemd kills a frozen lease controller.
         if service.is_singleton() || service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker) {
@@ -357,7 +361,7 @@ impl FailureModel for Services {
 
 impl Monitoring for Services {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        checked(cluster, host).map(|service| probe(service, false)).collect()
+        with_health_check(cluster, host).map(|service| probe(service, false)).collect()
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
@@ -366,7 +370,7 @@ impl Monitoring for Services {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        checked(cluster, host).map(|service| (Some(ID), probe(service, true))).collect()
+        with_health_check(cluster, host).map(|service| (Some(ID), probe(service, true))).collect()
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

@@ -9,9 +9,9 @@ use wire::query::{self, Query, Versions};
 use wire::{FactQuery, Note};
 
 use super::values::Values;
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::images;
-use crate::shared::services::checked;
+use crate::shared::services::with_health_check;
 
 fn packages(service: &Service) -> Vec<String> {
     service.run.iter().flat_map(|run| run.packages.clone()).collect()
@@ -36,7 +36,7 @@ fn programs<'s>(cluster: &Cluster, host: &Host, service: &'s Service) -> (Vec<St
 
 pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let mut queries = Vec::new();
-    for service in checked(cluster, host) {
+    for service in with_health_check(cluster, host) {
         let packages = packages(service);
         if !packages.is_empty() {
             queries.extend([FactQuery::Offered(packages.clone()), FactQuery::Packages(packages)]);
@@ -48,10 +48,10 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries
 }
 
-pub(super) fn missing(at: At<'_>) -> Vec<Note> {
+pub(super) fn missing(at: HostFacts<'_>) -> Vec<Note> {
     let from_image = matches!(at.cluster.engines, Some(Engines::Image { .. })) || images::uses_image(&at.facts.owned);
     let mut notes = Vec::new();
-    for service in checked(at.cluster, at.host) {
+    for service in with_health_check(at.cluster, at.host) {
         let packages = packages(service);
         // An image is checked against the services when it is read.
         if from_image && !packages.is_empty() {

@@ -5,13 +5,13 @@ use std::path::PathBuf;
 
 use minijinja::context;
 use model::{Program, Run, Runtime, Service};
-use wire::service::{DIRECTORY, Escape, Piece, RUNTIME, Spec, spec_file};
-use wire::{Resource, Touch, UnitEffect};
+use wire::service::{DIRECTORY, Escape, RUNTIME, SecretPiece, Spec, spec_file};
+use wire::{Resource, UnitEffect, UnitTrigger};
 
 use super::paths::{account, environment_files, on_host, readers};
 use super::values::{self, Values};
 use super::{container, health, uploads};
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::{agent_config, directory, plain_file, render, services, units};
 use crate::singleton::lease_controller;
 use crate::storage::ganesha;
@@ -29,9 +29,11 @@ pub(super) fn published(of: Values<'_>) -> Vec<SocketAddr> {
 }
 
 /// All resources except the units' state.
-pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
-    let restart: Vec<_> =
-        services::enabled(of.service).into_iter().map(|unit| Touch { unit, effect: UnitEffect::Restart }).collect();
+pub(super) fn desired(at: HostFacts<'_>, of: Values<'_>) -> Vec<Resource> {
+    let restart: Vec<_> = services::enabled(of.service)
+        .into_iter()
+        .map(|unit| UnitTrigger { unit, effect: UnitEffect::Restart })
+        .collect();
     let mut resources = of.service.run.as_ref().map(|run| prerequisites(at, of.service, run)).unwrap_or_default();
     resources.extend(server(at, of, &restart));
     if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(services::unit(of.service)) {
@@ -42,7 +44,7 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
     resources
 }
 
-fn server(at: At<'_>, of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
+fn server(at: HostFacts<'_>, of: Values<'_>, restart: &[UnitTrigger]) -> Vec<Resource> {
     let (service, name) = (of.service, &of.name());
     let files = service.run.iter().flat_map(|run| run.files.keys().map(move |path| on_host(name, run, path)));
     let spec = Spec {
@@ -71,7 +73,7 @@ fn server(at: At<'_>, of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
     resources
 }
 
-fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {
+fn prerequisites(at: HostFacts<'_>, service: &Service, run: &Run) -> Vec<Resource> {
     let mut resources: Vec<_> = run.packages.iter().map(|name| Resource::package(name)).collect();
     if let Program::Image { reference, archive, runtime, .. } = &run.program {
         resources.extend(container::packages(at, *runtime));
@@ -89,10 +91,10 @@ fn has_own_files(of: Values<'_>, run: &Run) -> bool {
 }
 
 /// All of a service's files count as secret: the host's copy may contain secrets even if the desired content does not.
-fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
-    let file = |path: PathBuf, (owner, group, mode): (&str, &str, u32), mut pieces: Vec<Piece>| {
+fn files(of: Values<'_>, run: &Run, restart: &[UnitTrigger]) -> Vec<Resource> {
+    let file = |path: PathBuf, (owner, group, mode): (&str, &str, u32), mut pieces: Vec<SecretPiece>| {
         // Even an empty file needs a piece.
-        pieces.push(Piece::Text(String::new()));
+        pieces.push(SecretPiece::Text(String::new()));
         let (owner, group, secret) = (owner.to_owned(), group.to_owned(), of.service.secret("*"));
         Resource::SecretFile {
             path,
@@ -112,9 +114,9 @@ fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
     let (mut plain, mut secrets) = (String::new(), Vec::new());
     for (name, value) in &run.env {
         if value.variables().any(model::Variable::is_secret) {
-            secrets.push(Piece::Text(format!("{name}={quote}")));
+            secrets.push(SecretPiece::Text(format!("{name}={quote}")));
             secrets.extend(of.pieces(value, escape));
-            secrets.push(Piece::Text(format!("{quote}\n")));
+            secrets.push(SecretPiece::Text(format!("{quote}\n")));
         } else {
             plain += &format!("{name}={quote}{}{quote}\n", escape.of(&of.text(value)));
         }
@@ -142,7 +144,7 @@ fn quote_word(text: &str) -> String {
     format!("\"{}\"", text.chars().map(escape).collect::<String>())
 }
 
-fn command(at: At<'_>, of: Values<'_>, run: &Run) -> Vec<String> {
+fn command(at: HostFacts<'_>, of: Values<'_>, run: &Run) -> Vec<String> {
     let texts = |words: &[model::Template]| words.iter().map(|word| of.text(word)).collect();
     match &run.program {
         Program::Unit(_) => vec![],
@@ -154,7 +156,7 @@ fn command(at: At<'_>, of: Values<'_>, run: &Run) -> Vec<String> {
     }
 }
 
-fn units(at: At<'_>, of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -> Vec<Resource> {
+fn units(at: HostFacts<'_>, of: Values<'_>, run: &Run, unit: &str, restart: &[UnitTrigger]) -> Vec<Resource> {
     let (service, name) = (of.service, of.name());
     let drain = format!("quorate-drain-{name}.service");
     let (kind, volumes) = match &run.program {

@@ -12,10 +12,10 @@ use wire::query::{self, Query};
 use wire::registry::Digest;
 use wire::service::DIRECTORY;
 use wire::upload::{Entry, Upload};
-use wire::{Fact, Facts, Note, Resource, Touch};
+use wire::{Fact, Facts, Note, Resource, UnitTrigger};
 
 use super::paths::{on_host, readers};
-use crate::component::At;
+use crate::component::HostFacts;
 
 /// The listing of each copy, by its path on the host.
 type Index = BTreeMap<PathBuf, Listing>;
@@ -83,7 +83,13 @@ pub(super) fn paths(facts: &Facts, service: &Service) -> BTreeSet<PathBuf> {
 }
 
 /// The index comes last, so that an interrupted step leaves the list of what must still be removed.
-pub(super) fn desired(facts: &Facts, service: &Service, run: &Run, server: &str, restart: &[Touch]) -> Vec<Resource> {
+pub(super) fn desired(
+    facts: &Facts,
+    service: &Service,
+    run: &Run,
+    server: &str,
+    restart: &[UnitTrigger],
+) -> Vec<Resource> {
     let upload = |path, entry| {
         let touches = if entry == Entry::Directory { vec![] } else { restart.to_vec() };
         Resource::Upload(Upload { path, entry, touches })
@@ -134,7 +140,7 @@ pub(super) fn directories_in_use(facts: &Facts) -> Vec<String> {
 }
 
 /// Why a service cannot start on a host: neither this machine nor a reachable host has one of its sources.
-pub(super) fn unavailable(at: At<'_>, service: &Service) -> Option<Note> {
+pub(super) fn unavailable(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     let mut sources = service.run.iter().flat_map(|run| &run.sources);
     let (_, source) = sources.find(|(target, source)| wanted(at.facts, service, target, source).is_none())?;
     Some(Note::new("source-nowhere").with("service", &service.name).with("path", source.path.display()))

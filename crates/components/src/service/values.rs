@@ -1,7 +1,7 @@
 //! The values of template variables (`{{ name }}`) on one host.
 
 use model::{Cluster, DatabaseMode, Host, Part, Run, Service, Template, Variable};
-use wire::service::{Escape, Piece};
+use wire::service::{Escape, SecretPiece};
 
 use crate::shared::addresses;
 
@@ -62,7 +62,7 @@ impl<'a> Values<'a> {
 
     /// The base name of this server's files, units and container.
     pub fn name(self) -> String {
-        if self.is_spare() { wire::service::beside(&self.service.name) } else { self.service.name.clone() }
+        if self.is_spare() { wire::service::spare_name(&self.service.name) } else { self.service.name.clone() }
     }
 
     /// Where this server listens for one of the service's ports.
@@ -85,22 +85,22 @@ impl<'a> Values<'a> {
     }
 
     /// Expands a template, with references in place of its secrets.
-    pub fn pieces(self, template: &Template, escape: Escape) -> Vec<Piece> {
+    pub fn pieces(self, template: &Template, escape: Escape) -> Vec<SecretPiece> {
         let pieces = template.0.iter().flat_map(|part| match part {
-            Part::Text(text) => vec![Piece::Text(text.clone())],
+            Part::Text(text) => vec![SecretPiece::Text(text.clone())],
             Part::Variable(variable) => self.expand_variable(variable),
         });
         let escaped = |piece| match piece {
-            Piece::Text(text) => Piece::Text(escape.of(&text)),
-            Piece::Secret(name, Escape::None) => Piece::Secret(name, escape),
-            in_url @ Piece::Secret(..) => in_url,
+            SecretPiece::Text(text) => SecretPiece::Text(escape.of(&text)),
+            SecretPiece::Secret(name, Escape::None) => SecretPiece::Secret(name, escape),
+            in_url @ SecretPiece::Secret(..) => in_url,
         };
         pieces.map(escaped).collect()
     }
 
     /// Expands a template that has no secrets.
     pub fn text(self, template: &Template) -> String {
-        let text = |piece| if let Piece::Text(text) = piece { text } else { String::new() };
+        let text = |piece| if let SecretPiece::Text(text) = piece { text } else { String::new() };
         self.pieces(template, Escape::None).into_iter().map(text).collect()
     }
 
@@ -113,7 +113,7 @@ impl<'a> Values<'a> {
         user.cloned().unwrap_or_default()
     }
 
-    fn expand_variable(self, variable: &Variable) -> Vec<Piece> {
+    fn expand_variable(self, variable: &Variable) -> Vec<SecretPiece> {
         let Self { cluster, host, service, .. } = self;
         let database = database(cluster).unwrap_or_default();
         let text = match variable {
@@ -131,16 +131,16 @@ impl<'a> Values<'a> {
             Variable::DatabaseHost => database.0,
             Variable::DatabasePort => database.1.to_string(),
             Variable::DatabaseUser(schema) => self.user(schema),
-            Variable::DatabasePassword(schema) => return vec![Piece::Secret(self.user(schema), Escape::None)],
-            Variable::Secret(name) => return vec![Piece::Secret(service.secret(name), Escape::None)],
+            Variable::DatabasePassword(schema) => return vec![SecretPiece::Secret(self.user(schema), Escape::None)],
+            Variable::Secret(name) => return vec![SecretPiece::Secret(service.secret(name), Escape::None)],
             Variable::DatabaseUrl(schema) => {
                 return vec![
-                    Piece::Text(format!("{}:", Escape::Url.of(&self.user(schema)))),
-                    Piece::Secret(self.user(schema), Escape::Url),
-                    Piece::Text(format!("@{}/{}", authority(&database), Escape::Url.of(schema))),
+                    SecretPiece::Text(format!("{}:", Escape::Url.of(&self.user(schema)))),
+                    SecretPiece::Secret(self.user(schema), Escape::Url),
+                    SecretPiece::Text(format!("@{}/{}", authority(&database), Escape::Url.of(schema))),
                 ];
             }
         };
-        vec![Piece::Text(text)]
+        vec![SecretPiece::Text(text)]
     }
 }

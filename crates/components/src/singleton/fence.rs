@@ -7,7 +7,7 @@ use wire::query::{self, Query};
 use wire::relocation::HostMove;
 use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::BRICK_UNIT;
-use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::site;
 use crate::component::*;
@@ -42,10 +42,10 @@ impl Component for Fence {
         vec![nft_query().into()]
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let unit = render(include_str!("fence.service.j2"), context! { program => wire::PROGRAM, brick => BRICK_UNIT });
         // A reload restarts it, and the kernel keeps its rules meanwhile.
-        let reload = vec![Touch { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
+        let reload = vec![UnitTrigger { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
         let package = (at.fact(&nft_query()) != Some(&true)).then(|| Resource::package(packages::NFTABLES.name));
         let own = [
             plain_file(FENCE, site::configuration(at), vec![]),
@@ -64,8 +64,9 @@ impl Membership for Fence {
     /// Only a host itself removes its `runs` key. Under a former name, the bricks would refuse its address for good.
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
         let singletons = view.cluster.services.iter().filter(|service| service.is_singleton());
-        let prefixes: Vec<_> =
-            singletons.flat_map(|service| [Key::Runs(""), Key::Fenced("")].map(|key| key.of(&service.name))).collect();
+        let prefixes: Vec<_> = singletons
+            .flat_map(|service| [Key::Runs(""), Key::Fenced("")].map(|key| key.path(&service.name)))
+            .collect();
         Ok(Relocation { update: rename_in_keys(view, moves, &prefixes, &[]), ..Relocation::default() })
     }
 }

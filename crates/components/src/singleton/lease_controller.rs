@@ -4,10 +4,10 @@
 use minijinja::context;
 use model::{Cluster, Host, HostName, Program, Run, Service};
 use wire::query::{self, Query};
-use wire::singleton::{STANDBY, keeper, lead, permit};
-use wire::{FactQuery, Note, Resource, Touch};
+use wire::singleton::{STANDBY, leader_role, lease_controller_unit, permit};
+use wire::{FactQuery, Note, Resource, UnitTrigger};
 
-use crate::component::{At, ClusterFacts, Reports};
+use crate::component::{ClusterFacts, HostFacts, Reports};
 use crate::shared::ids::service_leaf as leaf;
 use crate::shared::{plain_file, render};
 
@@ -43,8 +43,9 @@ pub fn served_by(service: &Service, reports: &Reports) -> Option<HostName> {
     let leaf = leaf(&service.name);
     let mut service_reports =
         reports.iter().filter_map(|(host, all)| Some((host, all.iter().find(|r| r.component == leaf)?)));
-    let own =
-        service_reports.clone().find(|(_, report)| report.readings.get(wire::LEADS) == Some(&lead(&service.name)));
+    let own = service_reports
+        .clone()
+        .find(|(_, report)| report.readings.get(wire::LEADS) == Some(&leader_role(&service.name)));
     own.map(|(host, _)| host.clone()).or_else(|| {
         let named =
             service_reports.find_map(|(_, report)| report.readings.get(STANDBY).filter(|host| !host.is_empty()))?;
@@ -53,20 +54,21 @@ pub fn served_by(service: &Service, reports: &Reports) -> Option<HostName> {
     })
 }
 
-pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[Touch]) -> Resource {
+pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[UnitTrigger]) -> Resource {
     let values = context! {
         name => service.name.as_str(), program => wire::PROGRAM, server, start_s => run.start_s,
         stop_s => run.drain_s + STOP_TIMEOUT_S, vip => service.vip.map(|vip| vip.to_string()),
         mount => wire::storage::MOUNT_UNIT, reloads => service.is_export(),
     };
     let unit = render(include_str!("keeper.service.j2"), values);
-    plain_file(&format!("/etc/systemd/system/{}", keeper(&service.name)), unit, restart.to_vec())
+    plain_file(&format!("/etc/systemd/system/{}", lease_controller_unit(&service.name)), unit, restart.to_vec())
 }
 
 /// Refuses a packaged unit that runs without its lease controller: no etcd key tells the bricks about it.
-pub(crate) fn running_unit_refusal(at: At<'_>, service: &Service) -> Option<Note> {
+pub(crate) fn running_unit_refusal(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     let unit = packaged_unit(service)?;
-    let has_controller = at.facts.came_up.contains(&keeper(&service.name)) || at.fact(&query(service)) == Some(&true);
+    let has_controller =
+        at.facts.came_up.contains(&lease_controller_unit(&service.name)) || at.fact(&query(service)) == Some(&true);
     let runs = at.fact(&query::unit(unit)).is_some_and(|found| found.active == "active");
     (runs && !has_controller).then(|| Note::new("once-runs-already").with("service", &service.name).with("unit", unit))
 }

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use model::Cluster;
 use serde::{Deserialize, Serialize};
 
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::{agent_config, credentials, links, placement};
 
 /// The configuration of fences and lease controllers. They reread it, so a change restarts nothing.
@@ -27,7 +27,7 @@ pub(crate) fn has_singletons(cluster: &Cluster) -> bool {
     cluster.services.iter().any(model::Service::is_singleton)
 }
 
-pub(crate) fn configuration(At { cluster, host, .. }: At<'_>) -> String {
+pub(crate) fn configuration(HostFacts { cluster, host, .. }: HostFacts<'_>) -> String {
     agent_config::text(&Site {
         host: host.name.to_string(),
         etcd: credentials::etcd_access(cluster),

@@ -9,7 +9,7 @@ use wire::storage::{
     BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, DIVERGENT, HEAL_UNIT, JOIN, LOST_LOCKS, PORT,
     ROLLED_BACK, SAVED, UNCHECKED, VOLUME, alone,
 };
-use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect, reading};
+use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, UnitTrigger, reading};
 
 use super::membership;
 use super::volume::{self, Client};
@@ -82,9 +82,9 @@ impl Component for Bricks {
             .collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(volume) = at.cluster.glusterfs() else { return vec![] };
-        let touch = |unit: &str, effect| Touch { unit: unit.to_owned(), effect };
+        let touch = |unit: &str, effect| UnitTrigger { unit: unit.to_owned(), effect };
         // A reload restarts the self-heal daemon, which clients do not notice. It must learn of a new brick exactly
         // when no other brick may be restarted.
         let (restart, reload) = (touch(BRICK_UNIT, UnitEffect::Restart), touch(HEAL_UNIT, UnitEffect::Reload));
@@ -130,7 +130,7 @@ impl Component for Bricks {
         resources
     }
 
-    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+    fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         // The digest in the unit files restarts the units when the image changes.
         Some(volume::in_image(self.desired(at), image, packages, &format!("\n# Image {}\n", image.digest)))
     }

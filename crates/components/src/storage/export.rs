@@ -3,13 +3,13 @@
 use minijinja::context;
 use model::{Cluster, Host, PlatformKind};
 use wire::query::{self, Query};
-use wire::storage::nfs::{CONFIGURATION, Examination, Export, Locks, STATD};
+use wire::storage::nfs::{CONFIGURATION, Export, ExportCheck, Locks, STATD};
 use wire::storage::{MOUNT_DIR, MOUNT_UNIT, MOUNT_WATCH_UNIT, nfs_server};
-use wire::{FactQuery, Note, Resource, Touch, UnitEffect};
+use wire::{FactQuery, Note, Resource, UnitEffect, UnitTrigger};
 
 use super::watcher;
-use crate::component::{At, Finding, Severity};
-pub(crate) use crate::shared::nfs::{external, of};
+use crate::component::{Finding, HostFacts, Severity};
+pub(crate) use crate::shared::nfs::{external, mounted_export};
 use crate::shared::{agent_config, directory, plain_file, render};
 
 /// Provides NFSv3 locking.
@@ -18,10 +18,10 @@ const PACKAGE: &str = "nfs-common";
 const ROUND_TRIP_US: u64 = 5_000;
 
 /// The first two hosts that mount the export test each other's locks.
-fn examination(cluster: &Cluster, host: &Host) -> Option<Examination> {
+fn examination(cluster: &Cluster, host: &Host) -> Option<ExportCheck> {
     let pair: Vec<_> = cluster.storage.as_ref()?.mounts().iter().flat_map(|mount| &mount.hosts).take(2).collect();
     let partner = pair.iter().find(|other| ***other != host.name).filter(|_| pair.contains(&&host.name));
-    Some(Examination {
+    Some(ExportCheck {
         export: external(cluster)?,
         host: host.name.to_string(),
         partner: partner.map(ToString::to_string),
@@ -40,7 +40,7 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Option<Vec<FactQuery>> 
     Some(vec![FactQuery::Export(examination(cluster, host)?), statd_query().into()])
 }
 
-pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
+pub(super) fn findings(at: HostFacts<'_>) -> Vec<Finding> {
     let Some(request) = examination(at.cluster, at.host) else { return vec![] };
     let finding = |severity, note, of_cluster| Finding { severity, note, of_cluster };
     let found = match at.fact(&query::export(request.clone())) {
@@ -67,7 +67,7 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
         (Locks::Granted, None) => None,
     });
     // Some servers do not report their size.
-    if found.disk.size > 0 && found.disk.tight() {
+    if found.disk.size > 0 && found.disk.is_nearly_full() {
         all.push(finding(Severity::Warning, note("export-filling").with("used", found.disk.used_percent()), true));
     }
     if found.round_trip_us > ROUND_TRIP_US {
@@ -77,8 +77,8 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
 }
 
 /// The mount's resources, except the states of its two units.
-pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> {
-    let restart = || vec![Touch { unit: MOUNT_UNIT.to_owned(), effect: UnitEffect::Restart }];
+pub(super) fn desired(at: HostFacts<'_>, export: &Export, path: &str) -> Vec<Resource> {
+    let restart = || vec![UnitTrigger { unit: MOUNT_UNIT.to_owned(), effect: UnitEffect::Restart }];
     let old = export.needs_statd();
     let local_server = at.cluster.nfs_server().filter(|server| server.host == at.host.name).map(|_| nfs_server::UNIT);
     let values = context! {

@@ -8,9 +8,9 @@ use wire::engines::Image;
 use wire::query::{self, Query};
 use wire::service::DIRECTORY;
 use wire::singleton::export::{FILES, STATE};
-use wire::{Resource, Touch, UnitEffect};
+use wire::{Resource, UnitEffect, UnitTrigger};
 
-use crate::component::{At, Package};
+use crate::component::{HostFacts, Package};
 use crate::shared::{plain_file, render};
 
 /// One of nfs-ganesha's storage back ends.
@@ -46,13 +46,13 @@ impl Backend {
     }
 
     /// The package, unless the host has its own.
-    pub fn install(&self, at: At<'_>) -> Option<Resource> {
-        let has_own = at.fact(&self.installed()) == Some(&true) && !self.package.is_taken(&at.facts.owned);
+    pub fn install(&self, at: HostFacts<'_>) -> Option<Resource> {
+        let has_own = at.fact(&self.installed()) == Some(&true) && !self.package.is_from_image(&at.facts.owned);
         (!has_own).then(|| Resource::package(self.package.name))
     }
 
     /// Whether the host runs it from this image.
-    pub fn is_from(&self, at: At<'_>, image: &Image) -> bool {
+    pub fn is_from(&self, at: HostFacts<'_>, image: &Image) -> bool {
         self.install(at).is_some() && image.has(self.package.name)
     }
 }
@@ -81,7 +81,7 @@ pub(crate) fn files(
     host: &Host,
     service: &Service,
     clients: &[IpNet],
-    restart: &[Touch],
+    restart: &[UnitTrigger],
 ) -> [Resource; 2] {
     let bricks = cluster.glusterfs().into_iter().flat_map(|volume| volume.bricks());
     let bricks: Vec<_> = bricks.filter_map(|host| Some(cluster.host(host)?.address.to_string())).collect();
@@ -92,7 +92,8 @@ pub(crate) fn files(
         volume => wire::storage::VOLUME, export => path(service, "export.conf"),
         clients => clients.iter().map(client).collect::<Vec<_>>(),
     };
-    let reload = restart.iter().map(|touch| Touch { unit: touch.unit.clone(), effect: UnitEffect::Reload }).collect();
+    let reload =
+        restart.iter().map(|touch| UnitTrigger { unit: touch.unit.clone(), effect: UnitEffect::Reload }).collect();
     [
         plain_file(&path(service, "export.conf"), render(include_str!("export.conf.j2"), values.clone()), reload),
         plain_file(&path(service, "ganesha.conf"), render(include_str!("ganesha.conf.j2"), values), restart.to_vec()),

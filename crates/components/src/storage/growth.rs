@@ -9,7 +9,7 @@ use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
 use wire::{Facts, Note, Resource};
 
 use super::volume::join_names;
-use crate::component::{At, ClusterFacts, MembershipPlan, Start};
+use crate::component::{ClusterFacts, HostFacts, MembershipPlan, Start};
 use crate::shared::placement;
 
 /// Occurs once per replica set in a volume file.
@@ -35,7 +35,7 @@ fn has_unit(facts: &Facts) -> bool {
     facts.owned.contains(&format!("unit:{MOUNT_UNIT}"))
 }
 
-fn mount_state(at: At<'_>, volume: &Glusterfs) -> MountState {
+fn mount_state(at: HostFacts<'_>, volume: &Glusterfs) -> MountState {
     let [file, held] = queries().map(|query| at.fact(&query)?.as_deref());
     let sets = file.map_or(0, |file| file.matches(REPLICA_SET_MARKER).count());
     match held {
@@ -51,7 +51,7 @@ fn mount_state(at: At<'_>, volume: &Glusterfs) -> MountState {
 }
 
 /// The volume, limited to the sets that this host's mount may use.
-pub(super) fn usable_volume(at: At<'_>, volume: &Glusterfs) -> Glusterfs {
+pub(super) fn usable_volume(at: HostFacts<'_>, volume: &Glusterfs) -> Glusterfs {
     let mut known = volume.clone();
     if let MountState::Former(sets) = mount_state(at, volume) {
         known.sets.truncate(sets);
@@ -62,7 +62,8 @@ pub(super) fn usable_volume(at: At<'_>, volume: &Glusterfs) -> Glusterfs {
 /// The reachable hosts with a mount, and its state.
 fn mounts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<(&'c Host, MountState)> {
     let cluster = view.cluster;
-    let seen = |host| Some((host, mount_state(At { cluster, host, facts: view.facts.get(&host.name)? }, volume)));
+    let seen =
+        |host| Some((host, mount_state(HostFacts { cluster, host, facts: view.facts.get(&host.name)? }, volume)));
     placement::mount_hosts(cluster).into_iter().filter_map(seen).collect()
 }
 

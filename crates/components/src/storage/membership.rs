@@ -10,7 +10,7 @@ use wire::{Note, Resource};
 
 use super::growth;
 use super::volume::{self, join_names};
-use crate::component::{At, ClusterFacts, MembershipPlan, Start};
+use crate::component::{ClusterFacts, HostFacts, MembershipPlan, Start};
 
 pub(super) fn query(volume: &Glusterfs) -> Query<BrickFacts> {
     query::brick(&volume.directory)
@@ -18,7 +18,7 @@ pub(super) fn query(volume: &Glusterfs) -> Query<BrickFacts> {
 
 /// A host of a replica set that was reached.
 struct Member<'a> {
-    at: At<'a>,
+    at: HostFacts<'a>,
     brick: &'a BrickFacts,
     place: usize,
     arbiter: bool,
@@ -41,11 +41,11 @@ impl Member<'_> {
 fn members<'a>(view: ClusterFacts<'a>, volume: &Glusterfs, number: usize) -> Vec<Member<'a>> {
     let Some(set) = volume.sets.get(number) else { return vec![] };
     let member = |(place, host): (usize, &HostName)| {
-        let at = At { cluster: view.cluster, host: view.cluster.host(host)?, facts: view.facts.get(host)? };
+        let at = HostFacts { cluster: view.cluster, host: view.cluster.host(host)?, facts: view.facts.get(host)? };
         let brick = at.fact(&query(volume))?;
         let configured = at.facts.owned.contains(&format!("directory:{BRICK_DIR}"));
         let arbiter = set.arbiter.as_ref() == Some(host);
-        Some(Member { at, brick, place, arbiter, configured, has_served: view.came_up(host, BRICK_UNIT) })
+        Some(Member { at, brick, place, arbiter, configured, has_served: view.has_ever_started(host, BRICK_UNIT) })
     };
     (number * set.bricks().count()..).zip(set.bricks()).filter_map(member).collect()
 }

@@ -11,7 +11,7 @@ use super::{export, growth, watcher};
 use crate::component::*;
 use crate::shared::addresses::HOSTS_FILE;
 use crate::shared::ids::{self, MOUNT as ID};
-use crate::shared::{capacity, placement, plain_file, render, running, touch};
+use crate::shared::{capacity, placement, plain_file, render, running, trigger};
 use crate::singleton::site;
 
 pub struct Mounts;
@@ -34,7 +34,7 @@ fn path<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c str> {
     cluster.storage.as_ref()?.mount_on(&host.name)
 }
 
-fn glusterfs_resources(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
+fn glusterfs_resources(at: HostFacts<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
     let values = context! {
         program => wire::PROGRAM, path, source => SOURCE, volfile => format!("{MOUNT_DIR}/{CLIENT}"),
         watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
@@ -49,10 +49,10 @@ fn glusterfs_resources(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resour
         plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, vec![]),
         Resource::Block { path: HOSTS_FILE.into(), marker: NAMES_MARKER.to_owned(), content: names.clone() },
         // Created after the block, so reverted before it: the watcher would restore the block from this file.
-        plain_file(&format!("{MOUNT_DIR}/{NAMES}"), names, touch(MOUNT_UNIT, UnitEffect::Reload)),
+        plain_file(&format!("{MOUNT_DIR}/{NAMES}"), names, trigger(MOUNT_UNIT, UnitEffect::Reload)),
         Resource::MountPoint { path: path.into() },
         watcher::unit(None),
-        plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, touch(MOUNT_UNIT, UnitEffect::Restart)),
+        plain_file(&format!("/etc/systemd/system/{MOUNT_UNIT}"), unit, trigger(MOUNT_UNIT, UnitEffect::Restart)),
     ]);
     resources.extend(
         site::has_singletons(at.cluster).then(|| plain_file(wire::singleton::SITE, site::configuration(at), vec![])),
@@ -61,7 +61,7 @@ fn glusterfs_resources(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resour
 }
 
 /// Why a host cannot mount it.
-fn mount_refusal(at: At<'_>) -> Option<Note> {
+fn mount_refusal(at: HostFacts<'_>) -> Option<Note> {
     let refused = export::findings(at).into_iter().find(|finding| finding.severity == Severity::Error);
     refused.map(|finding| finding.note).or_else(|| volume::missing_prerequisite(at))
 }
@@ -92,24 +92,25 @@ impl Component for Mounts {
             .collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let mut resources = match (path(at.cluster, at.host), at.cluster.glusterfs(), export::of(at.cluster)) {
-            (Some(path), Some(volume), _) => glusterfs_resources(at, volume, path),
-            (Some(path), _, Some(export)) => export::desired(at, &export, path),
-            _ => return vec![],
-        };
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
+        let mut resources =
+            match (path(at.cluster, at.host), at.cluster.glusterfs(), export::mounted_export(at.cluster)) {
+                (Some(path), Some(volume), _) => glusterfs_resources(at, volume, path),
+                (Some(path), _, Some(export)) => export::desired(at, &export, path),
+                _ => return vec![],
+            };
         resources.extend([MOUNT_WATCH_UNIT, MOUNT_UNIT].map(running));
         resources
     }
 
-    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+    fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         // A new image takes effect at the next mount.
         Some(volume::in_image(self.desired(at), image, packages, ""))
     }
 }
 
 impl Preflight for Mounts {
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         export::findings(at)
     }
 }
@@ -120,13 +121,14 @@ impl Membership for Mounts {
         let reached = self
             .hosts(cluster)
             .into_iter()
-            .filter_map(|host| Some(At { cluster, host, facts: view.facts.get(&host.name)? }));
+            .filter_map(|host| Some(HostFacts { cluster, host, facts: view.facts.get(&host.name)? }));
         let mut membership = MembershipPlan::default();
         let before = view.facts.values().filter_map(|facts| facts.state.as_ref()).max_by_key(|state| state.generation);
         let before = before
             .filter(|_| placement::mount_host_names(cluster).next().is_some())
             .and_then(|state| model::parse(&state.file).ok());
-        let same = before.as_ref().is_some_and(|before| export::of(before) == export::of(cluster));
+        let same =
+            before.as_ref().is_some_and(|before| export::mounted_export(before) == export::mounted_export(cluster));
         let mut moved = Vec::new();
         for at in reached {
             membership.starts.extend(mount_refusal(at).map(|note| (at.host.name.clone(), Start::Refused(note))));
@@ -142,7 +144,7 @@ impl Membership for Mounts {
         membership
             .remarks
             .extend((!ended.is_empty()).then(|| Note::new("plan-unmount").with("hosts", ended.join(", "))));
-        let source = |cluster: &Cluster| export::of(cluster).map(|export| export.source());
+        let source = |cluster: &Cluster| export::mounted_export(cluster).map(|export| export.source());
         let former = before.as_ref().and_then(source).filter(|former| Some(former) != source(cluster).as_ref());
         membership.remarks.extend(former.map(|former| Note::new("plan-export-left").with("export", former)));
         let has_grown = cluster.glusterfs().is_some_and(|volume| super::membership::has_grown(view, volume));
@@ -164,7 +166,7 @@ impl FailureModel for Mounts {
     fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         let mut failures = unit_failures(MOUNT_UNIT, None);
         // The NFS client is in the kernel, so freezing the unit has no effect on it.
-        failures.retain(|fault| export::of(cluster).is_none() || !matches!(fault, Fault::Freeze { .. }));
+        failures.retain(|fault| export::mounted_export(cluster).is_none() || !matches!(fault, Fault::Freeze { .. }));
         failures
     }
 }

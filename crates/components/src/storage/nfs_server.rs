@@ -16,7 +16,7 @@ use wire::{DirectoryFacts, FactQuery, Fault, Note, Probe, ProbeKind, Resource, U
 use super::ganesha::{self, VFS};
 use crate::component::*;
 use crate::shared::ids::{self, NFS as ID};
-use crate::shared::{agent_config, capacity, directory, images, own_unit, plain_file, probe, render, touch};
+use crate::shared::{agent_config, capacity, directory, images, own_unit, plain_file, probe, render, trigger};
 
 pub struct Nfs;
 declare_component!(Nfs, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -60,7 +60,7 @@ fn was_served_elsewhere(was: &Cluster, now: &Cluster, is_reinstalled: bool) -> b
 
 /// Mounts alone do not show this: pods can mount the export directly, and a former server can have been its only client.
 fn has_had_files(view: ClusterFacts<'_>, server: &NfsServer) -> bool {
-    if view.facts.keys().any(|host| view.came_up(host, MOUNT_UNIT)) {
+    if view.facts.keys().any(|host| view.has_ever_started(host, MOUNT_UNIT)) {
         return true;
     }
     let states = view.facts.values().filter_map(|facts| facts.state.as_ref());
@@ -77,7 +77,7 @@ fn has_had_files(view: ClusterFacts<'_>, server: &NfsServer) -> bool {
 fn start(view: ClusterFacts<'_>, server: &NfsServer) -> Option<Start> {
     let files = view.fact(&server.host, &files_query(server))?;
     let note = |code: &str| Note::new(code).with("path", paths(server).files().display());
-    Some(if view.came_up(&server.host, UNIT) {
+    Some(if view.has_ever_started(&server.host, UNIT) {
         if files.exists { Start::Plain } else { Start::Waits(note("nfs-data-missing")) }
     } else if files.own_disk && !server.system_disk {
         Start::Refused(Note::new("nfs-on-system-disk").with("directory", &server.directory))
@@ -99,7 +99,7 @@ impl Component for Nfs {
         cluster.nfs_server().map(|server| vec![files_query(server).into(), VFS.installed().into()]).unwrap_or_default()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(server) = at.cluster.nfs_server() else { return vec![] };
         let (paths, export) = (paths(server), format!("{CONFIGURATION_DIR}/export.conf"));
         let values = context! {
@@ -108,12 +108,12 @@ impl Component for Nfs {
             directory => server.directory.as_str(), program => wire::PROGRAM, pid => PID,
         };
         let text = |template| render(template, values.clone());
-        let restart = || touch(UNIT, UnitEffect::Restart);
+        let restart = || trigger(UNIT, UnitEffect::Restart);
         let mut resources = Vec::from_iter(VFS.install(at));
         resources.extend([
             directory(CONFIGURATION_DIR, "root", "root", 0o755),
             plain_file(CONFIGURATION, agent_config::text(&paths), restart()),
-            plain_file(&export, text(include_str!("export.conf.j2")), touch(UNIT, UnitEffect::Reload)),
+            plain_file(&export, text(include_str!("export.conf.j2")), trigger(UNIT, UnitEffect::Reload)),
             plain_file(GANESHA_CONFIGURATION, text(include_str!("ganesha.conf.j2")), restart()),
         ]);
         let [unit_file, unit] = own_unit(UNIT, text(include_str!("quorate-nfs.service.j2")), UnitEffect::Restart);
@@ -121,10 +121,10 @@ impl Component for Nfs {
         resources
     }
 
-    fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+    fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         let mut resources = self.desired(at);
         if VFS.is_from(at, image) {
-            resources = images::take_all(resources, image, packages);
+            resources = images::packages_from_image(resources, image, packages);
             images::bind_usr(&mut resources, at, &wire::engines::directory(&image.digest), UNIT, true);
             resources.sort_by_key(Resource::is_unit);
         }

@@ -5,10 +5,10 @@ use model::{Cluster, Glusterfs, HostName, ReplicaSet};
 use wire::engines::Image;
 use wire::query::{self, Query};
 use wire::storage::{CERTIFICATE, CLIENT_PROGRAM, IMAGE_COMMAND_PREFIX, PORT, VOLUME, VOLUME_ID, name, subvolume};
-use wire::{FactQuery, Note, Resource, Touch};
+use wire::{FactQuery, Note, Resource, UnitTrigger};
 
 use super::watcher;
-use crate::component::{At, Package};
+use crate::component::{HostFacts, Package};
 use crate::shared::{credentials, directory, images, placement, render};
 
 pub(super) const PACKAGE: Package =
@@ -29,7 +29,7 @@ pub(super) fn queries() -> [FactQuery; 2] {
 }
 
 /// Why GlusterFS cannot run on a host.
-pub(super) fn missing_prerequisite(at: At<'_>) -> Option<Note> {
+pub(super) fn missing_prerequisite(at: HostFacts<'_>) -> Option<Note> {
     (at.fact(&fuse_query()) == Some(&false)).then(|| Note::new("glusterfs-no-fuse"))
 }
 
@@ -61,11 +61,16 @@ pub(super) fn brick_position<'v>(volume: &'v Glusterfs, host: &HostName) -> Opti
 }
 
 /// The resources that both bricks and mounts need in `dir`.
-pub(super) fn common_resources(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Touch>) -> Vec<Resource> {
+pub(super) fn common_resources(
+    at: HostFacts<'_>,
+    volume: &Glusterfs,
+    dir: &str,
+    touches: Vec<UnitTrigger>,
+) -> Vec<Resource> {
     let certificate =
         || credentials::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
     // A host keeps its own GlusterFS even if there is an image, because switching would break every open file.
-    let has_own = at.fact(&client_query()) == Some(&true) && !PACKAGE.is_taken(&at.facts.owned);
+    let has_own = at.fact(&client_query()) == Some(&true) && !PACKAGE.is_from_image(&at.facts.owned);
     let package = (!has_own).then(|| Resource::package(PACKAGE.name));
     let mut resources: Vec<_> = package.into_iter().collect();
     resources.push(directory(dir, "root", "root", 0o755));
@@ -75,7 +80,7 @@ pub(super) fn common_resources(at: At<'_>, volume: &Glusterfs, dir: &str, touche
 }
 
 /// A volume file of a host whose certificate is in this directory.
-pub(super) fn file(template: &str, at: At<'_>, volume: &Glusterfs, dir: &str, more: Value) -> String {
+pub(super) fn file(template: &str, at: HostFacts<'_>, volume: &Glusterfs, dir: &str, more: Value) -> String {
     let family = if at.host.address.is_ipv6() { "inet6" } else { "inet" };
     let transport =
         render(include_str!("transport.vol.j2"), context! { tls => volume.tls, dir, name => CERTIFICATE, family });
@@ -99,7 +104,7 @@ pub(super) enum Client {
     Alone(usize),
 }
 
-pub(super) fn client(at: At<'_>, volume: &Glusterfs, dir: &str, kind: Client) -> String {
+pub(super) fn client(at: HostFacts<'_>, volume: &Glusterfs, dir: &str, kind: Client) -> String {
     let brick = |(place, host): (usize, &HostName)| {
         let (host, address) = match kind {
             Client::Mount => (None, name(place)),

@@ -5,14 +5,14 @@ use model::HostName;
 use wire::storage::{BRICK_DIR, BRICK_WATCH_UNIT, MOUNT_WATCH_UNIT, WATCH};
 use wire::{Resource, UnitEffect};
 
-use crate::component::At;
-use crate::shared::{agent_config, placement, plain_file, render, touch};
+use crate::component::HostFacts;
+use crate::shared::{agent_config, placement, plain_file, render, trigger};
 
 /// The minimum average interval between write probes, across all mounts.
 const MIN_WRITE_INTERVAL_MS: u64 = 50;
 
 /// The configuration of the watcher in `dir`.
-pub(super) fn configuration(at: At<'_>, dir: &str) -> Resource {
+pub(super) fn configuration(at: HostFacts<'_>, dir: &str) -> Resource {
     let volume = at.cluster.glusterfs();
     let bricks = || volume.into_iter().flat_map(|volume| volume.bricks());
     let arbiters = volume.iter().flat_map(|volume| &volume.sets).filter_map(|set| set.arbiter.as_ref());
@@ -26,7 +26,7 @@ pub(super) fn configuration(at: At<'_>, dir: &str) -> Resource {
         arbiters: arbiters.filter_map(|arbiter| bricks().position(|host| host == arbiter)).collect(),
     };
     // The brick watcher of an earlier release keeps running after an upgrade, and would detect no rollback.
-    let touches = if dir == BRICK_DIR { touch(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
+    let touches = if dir == BRICK_DIR { trigger(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
     plain_file(&format!("{dir}/{WATCH}"), agent_config::text(&watch), touches)
 }
 
@@ -34,5 +34,5 @@ pub(super) fn configuration(at: At<'_>, dir: &str) -> Resource {
 pub(super) fn unit(part_of: Option<&str>) -> Resource {
     let unit =
         render(include_str!("watch.service.j2"), context! { program => wire::PROGRAM, what => "mount", part_of });
-    plain_file(&format!("/etc/systemd/system/{MOUNT_WATCH_UNIT}"), unit, touch(MOUNT_WATCH_UNIT, UnitEffect::Reload))
+    plain_file(&format!("/etc/systemd/system/{MOUNT_WATCH_UNIT}"), unit, trigger(MOUNT_WATCH_UNIT, UnitEffect::Reload))
 }

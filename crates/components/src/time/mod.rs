@@ -8,8 +8,8 @@ use minijinja::context;
 use model::{Cluster, Engines, Host};
 use wire::probe::{CLOCK_AHEAD, STRATUM};
 use wire::query::{self, Query, Versions};
-use wire::service::{Escape, Piece};
-use wire::{FactQuery, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::service::{Escape, SecretPiece};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
 use crate::shared::ids::{self, TIME as ID};
@@ -53,7 +53,7 @@ fn container_query() -> Query<bool> {
 }
 
 /// A container shares its host's clock, and must not set it.
-fn is_container(at: At<'_>) -> bool {
+fn is_container(at: HostFacts<'_>) -> bool {
     at.fact(&container_query()) == Some(&true)
 }
 
@@ -103,9 +103,9 @@ impl Component for Time {
         vec![container_query().into(), conflicting_packages().into()]
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let (cluster, source) = (at.cluster, is_source(at.cluster, at.host));
-        let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
+        let restart = || vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let mut networks: Vec<_> = cluster.networks.iter().map(|network| network.cidr.to_string()).collect();
         networks.retain(|_| source);
         let text = |template: &str, first: bool| {
@@ -124,9 +124,9 @@ impl Component for Time {
             0o640,
             KEY,
             vec![
-                Piece::Text("1 SHA256 ASCII:".to_owned()),
-                Piece::Secret(KEY.to_owned(), Escape::None),
-                Piece::Text("\n".to_owned()),
+                SecretPiece::Text("1 SHA256 ASCII:".to_owned()),
+                SecretPiece::Secret(KEY.to_owned(), Escape::None),
+                SecretPiece::Text("\n".to_owned()),
             ],
             restart(),
         );
@@ -167,7 +167,7 @@ impl Preflight for Time {
         replaced_units().map(|unit| FactQuery::Unit(unit.to_owned())).collect()
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let runs = |unit: &&str| at.fact(&query::unit(*unit)).is_some_and(|unit| unit.active == "active");
         let replaced = replaced_units().find(runs).filter(|_| servers(at.cluster).is_empty());
         let replaced = replaced.map(|unit| (Severity::Warning, Note::new("time-replaces").with("unit", unit)));

@@ -7,10 +7,10 @@ use std::net::{IpAddr, SocketAddr};
 
 use ipnet::IpNet;
 use minijinja::context;
-use model::{Cluster, Endpoint, Host, HostName, Owner, Through};
+use model::{BalancerKind, Cluster, Endpoint, Host, HostName, Owner};
 use serde::{Deserialize, Serialize};
-use wire::reach::Choice;
-use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::reach::ElectionGroup;
+use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
 use crate::database::mode;
@@ -30,13 +30,13 @@ pub const SETTINGS: &str = "/etc/keepalived/keepalived.conf";
 
 /// The component that answers at an endpoint's address.
 fn service(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
-    match (endpoint.through, catalog.behind(endpoint)) {
+    match (endpoint.through, catalog.endpoint_capability(endpoint)) {
         _ if endpoint.ports_by == Owner::Platform => ids::LISTENERS,
         _ if endpoint.pair => ids::BOOTSTRAP,
-        (Some(Through::Lvs), _) => ids::LVS,
+        (Some(BalancerKind::Lvs), _) => ids::LVS,
         _ if endpoint.proxied => ids::GATEWAY,
-        (Some(Through::Maxscale), _) => ids::MAXSCALE,
-        (Some(Through::Haproxy), _) => ids::BALANCER,
+        (Some(BalancerKind::Maxscale), _) => ids::MAXSCALE,
+        (Some(BalancerKind::Haproxy), _) => ids::BALANCER,
         (None, Capability::Control) if cluster.kubernetes.is_some() => ids::KUBERNETES,
         (None, _) => catalog.owner(endpoint).map_or(ids::GATEWAY, |(component, _)| component),
     }
@@ -64,7 +64,7 @@ fn candidate_vips<'c>(cluster: &'c Cluster, host: &Host) -> Vec<(&'c Endpoint, &
 /// An address that is affected by a fault if one of the hosts in `by` holds it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Held {
+pub struct AffectedAddress {
     pub address: IpAddr,
     pub by: Vec<HostName>,
 }
@@ -75,12 +75,16 @@ pub struct Held {
 /// becomes MASTER for the other addresses, since it receives no advertisements. Their holders yield if it has the
 /// higher priority, and otherwise announce the address again (RFC 5798, 6.4; `vrrp_garp_lower_prio_repeat`). VRRP
 /// cannot distinguish a host that receives nothing from the last survivor, which must serve.
-pub fn held_with_inbound_blocked(catalog: Catalog, cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> {
+pub fn held_with_inbound_blocked(
+    catalog: Catalog,
+    cluster: &Cluster,
+    host: &HostName,
+) -> Vec<(Capability, AffectedAddress)> {
     let captured = |(endpoint, vip): (&Endpoint, &model::Vip)| {
         let place = vip.candidates.iter().position(|c| c == host)?;
         // A holder that still reaches a majority outranks every candidate. Otherwise their order is that of their priorities.
         let by = if cluster.hosts.len() > 2 { vec![host.clone()] } else { vip.candidates.get(place..)?.to_vec() };
-        Some((catalog.behind(endpoint), Held { address: vip.address, by }))
+        Some((catalog.endpoint_capability(endpoint), AffectedAddress { address: vip.address, by }))
     };
     managed_vips(cluster).filter_map(captured).collect()
 }
@@ -163,7 +167,7 @@ impl Component for Vip {
         vec![version::query().into()]
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let interface = at.interface().unwrap_or("interface-not-found");
         let interface_for = |vip: &model::Vip| at.interface_for(vip.address).unwrap_or("interface-not-found");
         let mine = candidate_vips(at.cluster, at.host);
@@ -202,14 +206,14 @@ impl Component for Vip {
                         down_timer => version::has_down_timer(at),
                     },
                 ),
-                vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
+                vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
             ),
             directory("/etc/systemd/system/keepalived.service.d", "root", "root", 0o755),
             plain_file(
                 DROP_IN,
                 render(include_str!("keepalived.service.j2"), context! { instances, directed }),
                 // Affects only stopping and starting. A restart is unnecessary, and would drop the addresses.
-                vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
+                vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
             ),
             Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
         ]
@@ -247,7 +251,7 @@ impl FailureModel for Vip {
                 let holder =
                     |c| with_links(Rule::All(vec![Rule::up(ID, c), Rule::up(service, c)]), cluster, c, &[vip.address]);
                 let holders = vip.candidates.iter().map(holder).collect();
-                (self.0.behind(endpoint), Rule::Any(holders))
+                (self.0.endpoint_capability(endpoint), Rule::Any(holders))
             })
             .collect()
     }
@@ -307,8 +311,8 @@ impl Monitoring for Vip {
         watches
     }
 
-    fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
-        let choice = |(endpoint, vip): (&Endpoint, &model::Vip)| Choice {
+    fn elections(&self, cluster: &Cluster) -> Vec<ElectionGroup> {
+        let choice = |(endpoint, vip): (&Endpoint, &model::Vip)| ElectionGroup {
             name: election_name(endpoint),
             verdict: health_check(self.0, cluster, endpoint).to_owned(),
             address: Some(vip.address),

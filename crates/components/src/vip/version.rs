@@ -4,7 +4,7 @@ use model::Engines;
 use wire::Fact;
 use wire::query::{self, Query, Versions};
 
-use crate::component::At;
+use crate::component::HostFacts;
 use crate::shared::packages::version_numbers;
 
 const PACKAGE: &str = "keepalived";
@@ -14,7 +14,7 @@ pub(super) fn query() -> Query<Versions> {
 }
 
 /// Before the package is installed, preflight has the version that the host would get.
-pub(super) fn has_down_timer(at: At<'_>) -> bool {
+pub(super) fn has_down_timer(at: HostFacts<'_>) -> bool {
     let lacks =
         |fact: &Fact| matches!(fact, Fact::Packages(all) if all.get(PACKAGE).is_some_and(|v| predates_down_timer(v)));
     matches!(at.cluster.engines, Some(Engines::Image { .. })) || !at.facts.answers.values().any(lacks)

@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 use minijinja::context;
 use model::{Cluster, Host, Owner, Service, Vip};
 use wire::watchdog::{CONFIGURATION, Config, Wakeup};
-use wire::{NOT_INSTALLED, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{NOT_INSTALLED, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
 use crate::database::balancer;
@@ -52,7 +52,7 @@ pub(crate) fn config(cluster: &Cluster, host: &Host) -> Option<Config> {
         (units::BALANCER, runs_on(&balancer::Balancer, cluster, host).then(|| Wakeup::Unix(balancer::SOCKET.into()))),
         (units::GATEWAY, (here(placement::hosts(cluster)) && !has_page).then(|| Wakeup::Unix(proxy::SOCKET.into()))),
         (page::UNIT, page::ports(cluster).first().copied().filter(|_| has_page).map(port)),
-        (units::BOOTSTRAP, pair::service(cluster).filter(|_| here(cluster.pair())).map(|it| port(it.port))),
+        (units::BOOTSTRAP, pair::service(cluster).filter(|_| here(cluster.bootstrap_hosts())).map(|it| port(it.port))),
         (units::KUBE_BALANCER, here(cluster.nodes()).then_some(Wakeup::Tcp(kubernetes::BALANCER))),
     ];
     let units: BTreeMap<_, _> =
@@ -65,8 +65,8 @@ pub(crate) fn config(cluster: &Cluster, host: &Host) -> Option<Config> {
     Some(Config { address: host.address, virtual_ips, service_addresses, units })
 }
 
-pub(crate) fn restart_trigger() -> Touch {
-    Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }
+pub(crate) fn restart_trigger() -> UnitTrigger {
+    UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }
 }
 
 /// Deployed in the agent's steps, which install the binary that both run.
@@ -89,7 +89,8 @@ const DESCRIPTOR: Descriptor = Descriptor {
 /// It has no rules and no verdict: clients do not depend on it, so neither the guard nor a health check does.
 impl Component for Watchdog {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        let proxies = [balancer::Balancer.hosts(cluster), placement::hosts(cluster), cluster.pair(), cluster.nodes()];
+        let proxies =
+            [balancer::Balancer.hosts(cluster), placement::hosts(cluster), cluster.bootstrap_hosts(), cluster.nodes()];
         let names = proxies.into_iter().flatten().map(|host| &host.name);
         let of_endpoints = endpoint_vips(cluster).flat_map(|vip| &vip.candidates);
         let of_services = cluster.services.iter().filter(|service| service.vip.is_some()).flat_map(Service::hosts);

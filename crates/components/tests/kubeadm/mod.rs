@@ -1,6 +1,6 @@
 //! The configuration for Kubernetes 1.31 and later has only published fields, each of the right type.
 
-use components::{At, ClusterFacts};
+use components::{ClusterFacts, HostFacts};
 use serde_json::{Value, json};
 use wire::kubernetes::Work;
 use wire::{Fact, FactQuery, Facts, Resource};
@@ -49,7 +49,7 @@ fn documents(keys: &str) -> Vec<Value> {
     let host = &cluster.hosts[0];
     let bare =
         Facts { answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::default()))].into(), ..Facts::default() };
-    let kubelet = components::by_id("kubelet").unwrap().desired(At { cluster: &cluster, host, facts: &bare });
+    let kubelet = components::by_id("kubelet").unwrap().desired(HostFacts { cluster: &cluster, host, facts: &bare });
     let view = ClusterFacts { cluster: &cluster, facts: &[(host.name.clone(), bare)].into(), recover_with: None };
     let acts = components::by_id("kubernetes").unwrap().membership().plan(view).then.into_values().flatten();
     let text = |resource| match resource {

@@ -149,7 +149,7 @@ fn measure(history: &History, capability: Capability, kind: Kind) -> Service {
         good: good.len(),
         failed: operations.len() - good.len(),
         interval: clients().map(|c| c.interval).min().unwrap_or(0) / clients().count().max(1) as u64,
-        timeout: clients().map(|c| c.patience).max().unwrap_or(0),
+        timeout: clients().map(|c| c.timeout).max().unwrap_or(0),
         usual,
         slowest: took.into_iter().max().unwrap_or(0),
         silence: ends.windows(2).map(|w| w[1] - w[0]).chain(open).max().unwrap_or(0),

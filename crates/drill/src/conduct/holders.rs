@@ -75,8 +75,8 @@ impl Samples {
         let apart = |s: &Sample| s.at >= span.injected && s.at < span.undone;
         HolderObservation {
             samples: self.0.len() as u64,
-            two_ms: self.longest(|s| !apart(s)),
-            two_apart_ms: self.longest(apart),
+            two_ms: self.longest_overlap_ms(|s| !apart(s)),
+            two_apart_ms: self.longest_overlap_ms(apart),
             at_fault: self.before(span.injected),
         }
     }
@@ -88,7 +88,7 @@ impl Samples {
 
     /// The longest run of consecutive samples with two holders of one address, in milliseconds. A single sample counts
     /// as 0, because hosts respond a few milliseconds apart and the address may move in between.
-    fn longest(&self, counts: impl Fn(&Sample) -> bool) -> u64 {
+    fn longest_overlap_ms(&self, counts: impl Fn(&Sample) -> bool) -> u64 {
         let mut longest = 0;
         let mut since: BTreeMap<IpAddr, u64> = BTreeMap::new();
         for sample in &self.0 {
@@ -127,7 +127,7 @@ async fn sample(
     begun: Instant,
 ) -> Sample {
     let at = zero + u64::try_from(begun.elapsed().as_micros()).unwrap_or(u64::MAX);
-    let answers = runner::connection::fleet::ask(links, TIMEOUT, |host| {
+    let answers = runner::connection::fleet::call_each(links, TIMEOUT, |host| {
         let probes = probes.get(host).filter(|p| !p.is_empty())?.clone();
         Some(runner::connection::call::probe(probes))
     })
@@ -151,7 +151,7 @@ mod tests {
 
     const A: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 1));
     const B: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 2));
-    const SPAN: TrialTimes = TrialTimes { injected: 1_000_000, judged: 1_500_000, undone: 2_000_000 };
+    const SPAN: TrialTimes = TrialTimes { injected: 1_000_000, window_start: 1_500_000, undone: 2_000_000 };
 
     fn host(number: usize) -> HostName {
         format!("node{number}").as_str().into()

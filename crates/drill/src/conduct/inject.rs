@@ -9,9 +9,9 @@ use runner::Fleet;
 use wire::fault::{Cut, Direction};
 use wire::{Fault, Injection, Note, code};
 
-use super::{Conductor, LIMIT, UNDO_LIMIT, is_connected};
+use super::{Conductor, REQUEST_TIMEOUT, UNDO_TIMEOUT, is_connected};
 use crate::lab::{CancelUndo, LabFault};
-use crate::trial::{InjectionMethod, Partition, Strike, Trial};
+use crate::trial::{HostFault, InjectionMethod, Partition, Trial};
 
 /// The faults that are currently injected.
 pub(super) struct ActiveFaults {
@@ -34,7 +34,7 @@ impl Conductor<'_> {
         drill: &str,
     ) -> Result<ActiveFaults, Note> {
         let of = |wanted: InjectionMethod| -> Vec<String> {
-            trial.strikes.iter().filter(|s| s.how == wanted).map(|s| s.host.to_string()).collect()
+            trial.faults.iter().filter(|s| s.how == wanted).map(|s| s.host.to_string()).collect()
         };
         let halt = |how, fault: fn(Vec<String>) -> LabFault| Some(of(how)).filter(|hosts| !hosts.is_empty()).map(fault);
         let halted = halt(InjectionMethod::Kill, LabFault::PowerOff)
@@ -43,8 +43,8 @@ impl Conductor<'_> {
         let cut = trial.partition.as_ref().filter(|_| self.lab.is_some()).map(lab_partition);
         let mut broken = ActiveFaults { halted: halted.collect(), cut, supervisors: vec![], injected: vec![] };
         // A host behind the lab's partition is unreachable, so its faults must be injected first.
-        let behind = |s: &Strike| trial.partition.as_ref().is_some_and(|partition| partition.near.contains(&s.host));
-        let outcome = if broken.cut.is_some() && trial.strikes.iter().any(behind) {
+        let behind = |s: &HostFault| trial.partition.as_ref().is_some_and(|partition| partition.near.contains(&s.host));
+        let outcome = if broken.cut.is_some() && trial.faults.iter().any(behind) {
             self.inject_on_hosts(fleet, trial, token, drill, &mut broken)
                 .and_then(|()| self.inject_from_lab(&mut broken))
         } else {
@@ -92,7 +92,7 @@ impl Conductor<'_> {
         broken: &mut ActiveFaults,
     ) -> Result<(), Note> {
         let mut orders = Vec::new();
-        let mut strikes = trial.strikes.clone();
+        let mut strikes = trial.faults.clone();
         if let (Some(partition), None) = (&trial.partition, &self.lab) {
             strikes.extend(self.host_partition(partition));
         }
@@ -120,7 +120,7 @@ impl Conductor<'_> {
                 // A host that is reset cannot respond.
                 let silent = matches!(injection.fault, Fault::Reset);
                 tasks.spawn(async move {
-                    let answer = link.call(runner::connection::call::inject(injection), LIMIT).await;
+                    let answer = link.call(runner::connection::call::inject(injection), REQUEST_TIMEOUT).await;
                     if silent { Ok(()) } else { answer }
                 });
             }
@@ -143,11 +143,11 @@ impl Conductor<'_> {
 
     /// Partitions real hosts with their own packet filters. The near hosts drop packets from the far hosts and the
     /// clients. The far hosts drop packets from the near hosts, because only the receiver can drop a broadcast.
-    fn host_partition(&self, partition: &Partition) -> Vec<Strike> {
+    fn host_partition(&self, partition: &Partition) -> Vec<HostFault> {
         let addresses = |hosts: &[HostName]| -> Vec<IpAddr> {
             hosts.iter().filter_map(|h| self.cluster.host(h)).flat_map(model::Host::own_addresses).collect()
         };
-        let strike = |host: &HostName, from: Vec<IpAddr>| Strike {
+        let strike = |host: &HostName, from: Vec<IpAddr>| HostFault {
             host: host.clone(),
             how: InjectionMethod::Fault(Fault::Cut(Cut { from, direction: Direction::Both, except_ssh_of: None })),
         };
@@ -173,7 +173,7 @@ impl Conductor<'_> {
             for (host, id) in broken.injected {
                 let Some(link) = fleet.links.get(&host).cloned() else { continue };
                 tasks.spawn(async move {
-                    let answer = link.call(runner::connection::call::undo(id), UNDO_LIMIT).await;
+                    let answer = link.call(runner::connection::call::undo(id), UNDO_TIMEOUT).await;
                     // A lost host reverts the fault itself. The residue check verifies that at the end.
                     answer.err().filter(|n| n.code != code::HOST_LOST).map(|n| format!("{host}: {n}"))
                 });

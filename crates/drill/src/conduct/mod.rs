@@ -78,20 +78,20 @@ pub struct Conductor<'a> {
     pub until: Option<Instant>,
     /// Stops the drill, after reverting the current fault.
     pub stop: CancellationToken,
-    pub tell: Box<dyn Fn(ProgressEvent) + 'a>,
+    pub on_progress: Box<dyn Fn(ProgressEvent) + 'a>,
 }
 
 /// The timeout of quick requests to a host.
-const LIMIT: Duration = Duration::from_secs(20);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
 /// An undo may wait for a database's state transfer.
-const UNDO_LIMIT: Duration = Duration::from_secs(180);
+const UNDO_TIMEOUT: Duration = Duration::from_secs(180);
 /// How late a write that was in flight to a partitioned host may still arrive after the host has recovered.
 const LATE_WRITE_LIMIT: Duration = Duration::from_secs(5);
-const PAUSE: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How long all capabilities must have served before a fault is injected.
-const STEADY: Duration = Duration::from_secs(2);
-const STEADY_LIMIT: Duration = Duration::from_secs(60);
-const CONNECT_LIMIT: Duration = Duration::from_secs(20);
+const MIN_STEADY_DURATION: Duration = Duration::from_secs(2);
+const STEADY_TIMEOUT: Duration = Duration::from_secs(60);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(20);
 /// A capability counts as unavailable after this long without a successful operation.
 const OUTAGE_THRESHOLD: Duration = Duration::from_secs(1);
 /// The same for the platform, whose logins take seconds on a busy host.
@@ -120,12 +120,12 @@ impl Conductor<'_> {
         'all: for round in 1..=self.settings.rounds {
             for prediction in &predictions {
                 let number = report.trials.len() + 1;
-                if self.stopped() || self.until.is_some_and(|end| Instant::now() >= end) {
+                if self.is_stopped() || self.until.is_some_and(|end| Instant::now() >= end) {
                     break 'all;
                 }
-                (self.tell)(ProgressEvent::Begins { number, of, name: prediction.trial.name.clone() });
+                (self.on_progress)(ProgressEvent::Begins { number, of, name: prediction.trial.name.clone() });
                 let trial = self.trial(number, round, prediction.clone(), &mut report.not_tested);
-                (self.tell)(ProgressEvent::Ended { trial: Box::new(trial.clone()) });
+                (self.on_progress)(ProgressEvent::Ended { trial: Box::new(trial.clone()) });
                 // Inject no more faults into a cluster that has not recovered.
                 let go_on = trial.observation.as_ref().is_some_and(|o| o.whole_after_ms.is_some());
                 report.trials.push(trial);
@@ -141,19 +141,21 @@ impl Conductor<'_> {
         let left = (0..of).skip(done).map(|n| &predictions[n % predictions.len().max(1)]);
         report.not_tested.extend(left.map(|p| NotTested {
             what: p.trial.name.clone(),
-            why: Note::new(if self.stopped() { "drill-stopped" } else { "drill-ended-early" }),
+            why: Note::new(if self.is_stopped() { "drill-stopped" } else { "drill-ended-early" }),
         }));
         report
     }
 
-    fn stopped(&self) -> bool {
+    fn is_stopped(&self) -> bool {
         self.stop.is_cancelled()
     }
 
     fn versions(&self) -> BTreeMap<String, Vec<String>> {
         let Ok(mut fleet) = self.hosts.connect() else { return Default::default() };
-        let seen =
-            self.runtime.block_on(runner::observe::facts::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
+        let seen = self
+            .runtime
+            .block_on(runner::observe::facts::collect(self.cluster, &mut fleet, REQUEST_TIMEOUT, |_| vec![]))
+            .facts;
         // The engines are the packages that the plan would install.
         let mut engines: BTreeMap<HostName, Vec<String>> = BTreeMap::new();
         for part in planner::desired::parts(self.cluster, &seen, None, planner::desired::Supply::Packages) {
@@ -165,7 +167,10 @@ impl Conductor<'_> {
         }
         let look =
             |host: &model::Host| engines.get(&host.name).cloned().map(wire::FactQuery::Packages).into_iter().collect();
-        let seen = self.runtime.block_on(runner::observe::facts::facts(self.cluster, &mut fleet, LIMIT, look)).facts;
+        let seen = self
+            .runtime
+            .block_on(runner::observe::facts::collect(self.cluster, &mut fleet, REQUEST_TIMEOUT, look))
+            .facts;
         seen.iter().map(|(host, facts)| (host.to_string(), versions_of(facts))).collect()
     }
 
@@ -205,8 +210,10 @@ impl Conductor<'_> {
         not_tested: &mut Vec<NotTested>,
     ) -> Result<(Observation, crate::report::Timeline), Note> {
         let mut fleet = self.connect_all()?;
-        let facts =
-            self.runtime.block_on(runner::observe::facts::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
+        let facts = self
+            .runtime
+            .block_on(runner::observe::facts::collect(self.cluster, &mut fleet, REQUEST_TIMEOUT, |_| vec![]))
+            .facts;
         let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
         let held = self.runtime.block_on(runner::state::lock::RunLockGuard::take(
             self.cluster,
@@ -228,7 +235,7 @@ impl Conductor<'_> {
         let no_clients = |e: crate::workload::Error| Note::new("drill-no-clients").with("error", e);
         let resolve = |name: &str| net::web::resolve(name, 0).first().map(|found| found.ip());
         let mut targets =
-            Targets::of(self.cluster, &secrets, OffsetDateTime::now_utc(), resolve).map_err(no_clients)?;
+            Targets::from_cluster(self.cluster, &secrets, OffsetDateTime::now_utc(), resolve).map_err(no_clients)?;
         unreachable::omit_clients(&mut targets, not_tested, unreachable::closed_ports);
         unreachable::omit_platform(&mut targets, not_tested, Platform::try_login);
         // Each further attempt would wait for the pods again.
@@ -252,7 +259,7 @@ impl Conductor<'_> {
         let holders = HolderSampler::start(&self.runtime, self.cluster, &fleet, workload.now());
         let asked = exercised(&targets);
         let begun = self.warm_up(&workload, &asked).and_then(|()| {
-            (self.tell)(ProgressEvent::Steady);
+            (self.on_progress)(ProgressEvent::Steady);
             workload.mark("inject");
             self.inject(&fleet, &prediction.trial, held.token, &name)
         });
@@ -265,18 +272,18 @@ impl Conductor<'_> {
                 return Err(note);
             }
         };
-        (self.tell)(ProgressEvent::Broken);
+        (self.on_progress)(ProgressEvent::Broken);
         let injected = workload.now();
         let judged = self.hold(&workload, prediction, &asked, injected);
 
         workload.mark("undo");
         let undone = workload.now();
         let mut left = self.undo(&fleet, broken);
-        (self.tell)(ProgressEvent::Undone);
+        (self.on_progress)(ProgressEvent::Undone);
         let whole = self.await_recovery(&holders, &workload);
         if whole.is_ok() {
             workload.mark("whole");
-            (self.tell)(ProgressEvent::Whole);
+            (self.on_progress)(ProgressEvent::Whole);
             workload.resume_pace();
             std::thread::sleep(COOL_DOWN);
         }
@@ -292,7 +299,7 @@ impl Conductor<'_> {
         self.save(&format!("{number}-history.jsonl"), &saved)?;
         let findings = checker::check(&history, Some(&copies));
         self.save(&format!("{number}-findings.json"), &serde_json::to_vec_pretty(&findings).unwrap_or_default())?;
-        let span = observe::TrialTimes { injected, judged, undone };
+        let span = observe::TrialTimes { injected, window_start: judged, undone };
         let observation = Observation {
             capabilities: observe::capabilities(&history, &findings, &asked, &span),
             data: observe::data(&history, &findings),
@@ -306,10 +313,10 @@ impl Conductor<'_> {
 
     /// Retries until all hosts are connected or the time is up. Otherwise, a briefly busy host would stay missing.
     fn connect_all(&self) -> Result<Fleet, Note> {
-        let deadline = Instant::now() + CONNECT_LIMIT;
+        let deadline = Instant::now() + CONNECT_TIMEOUT;
         loop {
             let fleet = self.hosts.connect()?;
-            if fleet.absent.is_empty() || Instant::now() >= deadline || self.stopped() {
+            if fleet.absent.is_empty() || Instant::now() >= deadline || self.is_stopped() {
                 return Ok(fleet);
             }
             std::thread::sleep(Duration::from_secs(1));
@@ -318,34 +325,34 @@ impl Conductor<'_> {
 
     /// Waits until the cluster is healthy.
     fn await_healthy(&self, fleet: &mut Fleet) -> Result<Health, Note> {
-        let deadline = Instant::now() + STEADY_LIMIT;
+        let deadline = Instant::now() + STEADY_TIMEOUT;
         loop {
-            let health = self.runtime.block_on(runner::observe::health::status(self.cluster, fleet, LIMIT));
+            let health = self.runtime.block_on(runner::observe::health::status(self.cluster, fleet, REQUEST_TIMEOUT));
             if health.state == State::Healthy {
                 return Ok(health);
             }
-            if Instant::now() >= deadline || self.stopped() {
+            if Instant::now() >= deadline || self.is_stopped() {
                 return Err(Note::new("drill-not-steady").with("what", unhealthy_summary(&health)));
             }
             std::thread::sleep(Duration::from_secs(1));
         }
     }
 
-    /// Waits until every capability has served for [`STEADY`].
+    /// Waits until every capability has served for [`MIN_STEADY_DURATION`].
     fn warm_up(&self, workload: &Workload, asked: &[Capability]) -> Result<(), Note> {
-        let deadline = Instant::now() + STEADY_LIMIT;
+        let deadline = Instant::now() + STEADY_TIMEOUT;
         let mut since = Instant::now();
-        while since.elapsed() < STEADY {
+        while since.elapsed() < MIN_STEADY_DURATION {
             if let Some(silent) = asked.iter().find(|c| !workload.serves(**c, outage_threshold(**c))) {
                 if Instant::now() >= deadline {
                     return Err(Note::new("drill-not-served").with("capability", silent.id()));
                 }
                 since = Instant::now();
             }
-            if self.stopped() {
+            if self.is_stopped() {
                 return Err(Note::new(code::DRILL_STOPPED));
             }
-            std::thread::sleep(PAUSE);
+            std::thread::sleep(POLL_INTERVAL);
         }
         Ok(())
     }
@@ -355,7 +362,7 @@ impl Conductor<'_> {
     /// If a serving capability fails an operation in that window, a second window replaces it. A briefly busy client or
     /// host should not fail the trial, and a real outage shows again.
     fn hold(&self, workload: &Workload, prediction: &Prediction, asked: &[Capability], injected: u64) -> u64 {
-        let mut judged = injected + self.settings.hold_ms.saturating_sub(self.settings.judged_ms) * 1000;
+        let mut judged = injected + self.settings.hold_ms.saturating_sub(self.settings.window_ms) * 1000;
         let mut end = injected + self.settings.hold_ms * 1000;
         let mut once_more = true;
         let promised = |c: &Capability| {
@@ -368,19 +375,20 @@ impl Conductor<'_> {
             let is_silent =
                 |c: Capability| !workload.serves(c, Duration::from_micros(now - since).max(outage_threshold(c)));
             let worse = now > judged + 1_000_000 && asked.iter().any(|c| promised(c) && is_silent(*c));
-            if now >= end && !self.stopped() && !worse && once_more {
+            if now >= end && !self.is_stopped() && !worse && once_more {
                 once_more = false;
                 let history = workload.snapshot();
-                if asked.iter().any(|c| promised(c) && observe::faltered(&history, *c, since, judged..end)) {
+                if asked.iter().any(|c| promised(c) && observe::failed_after_serving(&history, *c, since, judged..end))
+                {
                     judged = end;
-                    end += self.settings.judged_ms * 1000;
+                    end += self.settings.window_ms * 1000;
                     continue;
                 }
             }
-            if now >= end || self.stopped() || worse {
+            if now >= end || self.is_stopped() || worse {
                 return judged.min(now.saturating_sub(1_000_000));
             }
-            std::thread::sleep(PAUSE);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -388,7 +396,7 @@ impl Conductor<'_> {
     /// a host is missing: a login is work for hosts that are recovering, and a line in their logs.
     fn await_recovery(&self, holders: &HolderSampler, workload: &Workload) -> Result<Duration, Vec<(String, Note)>> {
         let begun = Instant::now();
-        let mut checks = RecoveryChecks::new(Duration::from_millis(self.settings.patience_ms));
+        let mut checks = RecoveryChecks::new(Duration::from_millis(self.settings.recovery_timeout_ms));
         let mut connected = None;
         loop {
             let is_last = checks.is_last(begun.elapsed());
@@ -403,7 +411,8 @@ impl Conductor<'_> {
             holders.sample_once(&self.runtime, self.cluster, &fleet);
             let started = begun.elapsed();
             if is_last || (fleet.absent.is_empty() && checks.is_due(started)) {
-                let health = self.runtime.block_on(runner::observe::health::status(self.cluster, &mut fleet, LIMIT));
+                let health =
+                    self.runtime.block_on(runner::observe::health::status(self.cluster, &mut fleet, REQUEST_TIMEOUT));
                 if health.state == State::Healthy {
                     return Ok(begun.elapsed());
                 }
@@ -412,7 +421,7 @@ impl Conductor<'_> {
                     return Err(problems);
                 }
                 if recovery::is_overloaded(begun.elapsed(), &problems) && workload.slow_down() {
-                    (self.tell)(ProgressEvent::SlowedDown);
+                    (self.on_progress)(ProgressEvent::SlowedDown);
                 }
                 checks.record(started, begun.elapsed());
             }
@@ -426,8 +435,9 @@ impl Conductor<'_> {
         let mut left = traces.clean_up_and_verify(LATE_WRITE_LIMIT);
         match self.hosts.connect() {
             Ok(mut fleet) => {
-                let answers =
-                    self.runtime.block_on(fleet.ask_all(LIMIT, |_| Some(runner::connection::call::residue())));
+                let answers = self
+                    .runtime
+                    .block_on(fleet.call_all(REQUEST_TIMEOUT, |_| Some(runner::connection::call::residue())));
                 for (host, answer) in answers {
                     match answer {
                         Ok(notes) => left.extend(notes.iter().map(|n| format!("{host}: {n}"))),

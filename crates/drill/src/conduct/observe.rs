@@ -14,7 +14,7 @@ use crate::verdict::{CapabilityObservation, DataObservation, Observed};
 pub struct TrialTimes {
     pub injected: u64,
     /// The start of the evaluation window, which ends at `undone`.
-    pub judged: u64,
+    pub window_start: u64,
     pub undone: u64,
 }
 
@@ -30,7 +30,7 @@ pub fn capabilities(
     exercised
         .iter()
         .map(|capability| {
-            let tally = tally(history, *capability, span.judged, span.undone);
+            let tally = tally(history, *capability, span.window_start, span.undone);
             let observed = match (tally.good, tally.failed) {
                 (0, 0) if !was_waiting(history, *capability, span) => Observed::NotAsked,
                 (0, _) => Observed::Lost,
@@ -52,12 +52,12 @@ pub fn capabilities(
 /// A client that waits for a response sends nothing new, and may wait for longer than the evaluation window.
 fn was_waiting(history: &History, capability: Capability, span: &TrialTimes) -> bool {
     let mut overlapping =
-        history.availability_probes(capability).filter(|o| o.sent < span.undone && o.ended >= span.judged);
+        history.availability_probes(capability).filter(|o| o.sent < span.undone && o.ended >= span.window_start);
     overlapping.any(|o| o.failed() || (o.good() && o.ended >= span.undone))
 }
 
 /// Whether a capability failed an operation in `span` after it served at the span's start or at some time `since`.
-pub fn faltered(history: &History, capability: Capability, since: u64, span: Range<u64>) -> bool {
+pub fn failed_after_serving(history: &History, capability: Capability, since: u64, span: Range<u64>) -> bool {
     let sent = |within: Range<u64>| {
         history
             .availability_probes(capability)
@@ -137,7 +137,7 @@ mod tests {
     use crate::checker::check;
     use crate::history::{Act, Client, Mark};
 
-    const SPAN: TrialTimes = TrialTimes { injected: 1_000, judged: 2_000, undone: 3_000 };
+    const SPAN: TrialTimes = TrialTimes { injected: 1_000, window_start: 2_000, undone: 3_000 };
 
     /// The indexes of a client of the stable endpoint, and of a client of a single host.
     const PAGE: u16 = 0;
@@ -162,7 +162,7 @@ mod tests {
             kind: Kind::Http,
             member: member.map(str::to_owned),
             interval: 10,
-            patience: 1_000,
+            timeout: 1_000,
         };
         History { clients: vec![client(None), client(Some("node1"))], operations, ended: 4_000, ..History::default() }
     }
@@ -183,7 +183,7 @@ mod tests {
         let of = |outcomes: [fn() -> Outcome; 3]| {
             let operations = outcomes.iter().zip([2_000, 2_400, 2_800]);
             let history = history(operations.map(|(o, at)| operation(PAGE, at, at + 10, o())).collect());
-            faltered(&history, Capability::Ingress, SPAN.judged, SPAN.judged..SPAN.undone)
+            failed_after_serving(&history, Capability::Ingress, SPAN.window_start, SPAN.window_start..SPAN.undone)
         };
         assert!(of([good, bad, good]) && of([good, good, bad]));
         assert!(!of([good, good, good]) && !of([bad, good, good]) && !of([bad, bad, bad]));
@@ -196,7 +196,7 @@ mod tests {
             let before = operation(PAGE, last_good, last_good + 10, good());
             let history =
                 history(vec![before, operation(PAGE, 2_000, 2_010, bad()), operation(PAGE, 2_400, 2_410, good())]);
-            faltered(&history, Capability::Ingress, 1_500, SPAN.judged..SPAN.undone)
+            failed_after_serving(&history, Capability::Ingress, 1_500, SPAN.window_start..SPAN.undone)
         };
         assert!(of(1_600) && !of(1_400));
     }

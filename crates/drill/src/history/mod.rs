@@ -40,7 +40,7 @@ pub struct Client {
     pub interval: u64,
     /// The timeout of an operation, in microseconds.
     #[serde(rename = "patience")]
-    pub patience: u64,
+    pub timeout: u64,
 }
 
 /// A client's access pattern. Gaps are reported per kind, because a failover affects persistent connections differently

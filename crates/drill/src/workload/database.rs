@@ -58,7 +58,7 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
             kind,
             member: None,
             interval: micros(interval),
-            patience: micros(pace.timeout),
+            timeout: micros(pace.timeout),
         })
     };
     let mut values: Vec<Values> = (1..=pace.sessions)

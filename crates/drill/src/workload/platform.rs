@@ -68,7 +68,7 @@ impl Platform {
 
 fn register(recorder: &Recorder, name: &str, kind: Kind, interval: Duration) -> u16 {
     let (name, interval, timeout) = (format!("platform-{name}"), micros(interval), micros(REQUEST_TIMEOUT));
-    recorder.client(Client { name, capability: Capability::Platform, kind, member: None, interval, patience: timeout })
+    recorder.client(Client { name, capability: Capability::Platform, kind, member: None, interval, timeout })
 }
 
 fn outcome<T>(result: &Result<T, Note>) -> Outcome {

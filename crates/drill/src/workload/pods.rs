@@ -16,7 +16,7 @@ use super::{Error, Ingress, Kubernetes};
 const NAME: &str = "quorate-drill-workload";
 const DAEMON_SETS: &str = "/apis/apps/v1/namespaces/kube-system/daemonsets";
 const SERVICES: &str = "/api/v1/namespaces/kube-system/services";
-const COLLECTIONS: [&str; 3] = [net::kubernetes::MAPS, SERVICES, DAEMON_SETS];
+const COLLECTIONS: [&str; 3] = [net::kubernetes::SYSTEM_CONFIG_MAPS, SERVICES, DAEMON_SETS];
 const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
 const PORT: u16 = 8080;
 const PAGE: &str = "/health";
@@ -65,13 +65,13 @@ fn objects(coredns: &Value, workers: &[&str]) -> [Value; 3] {
 pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<Ingress>, Error> {
     let create = || -> Result<Value, Note> {
         let api = connect(target)?;
-        let coredns = api.ask("GET", COREDNS, None, &[])?.unwrap_or_default();
+        let coredns = api.request("GET", COREDNS, None, &[])?.unwrap_or_default();
         let workers: Vec<_> = target.workers.iter().map(|(name, _)| name.as_str()).collect();
         let objects = objects(&coredns["spec"]["template"]["spec"]["containers"][0], &workers);
         for (collection, object) in COLLECTIONS.iter().zip(&objects) {
             api.apply(&format!("{collection}/{NAME}"), object)?;
         }
-        Ok(api.ask("GET", &format!("{SERVICES}/{NAME}"), None, &[])?.unwrap_or_default())
+        Ok(api.request("GET", &format!("{SERVICES}/{NAME}"), None, &[])?.unwrap_or_default())
     };
     let service = create().map_err(failed("create"))?;
     let port = service["spec"]["ports"][0]["nodePort"].as_u64().and_then(|port| u16::try_from(port).ok());
@@ -99,7 +99,7 @@ fn is_served(Ingress { address, host, path, .. }: &Ingress) -> bool {
 
 pub(super) fn remove(target: &Kubernetes) -> Result<(), Error> {
     let api = connect(target).map_err(failed("delete"))?;
-    let delete = |collection: &&str| api.ask("DELETE", &format!("{collection}/{NAME}"), None, &[404]).map(drop);
+    let delete = |collection: &&str| api.request("DELETE", &format!("{collection}/{NAME}"), None, &[404]).map(drop);
     COLLECTIONS.iter().rev().try_for_each(delete).map_err(failed("delete"))
 }
 

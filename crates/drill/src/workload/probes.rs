@@ -81,8 +81,10 @@ pub(super) fn bootstrap_client(recorder: &Arc<Recorder>, target: &Bootstrap, pac
     let fetch = move || {
         let address = match &found {
             Discovery::At(address) => *address,
-            Discovery::ByName(servers) => resolve(&cache, || net::dns::address(servers, &service.name, timeout))
-                .ok_or_else(|| wire::Note::new("bootstrap-unresolved").with("name", &service.name))?,
+            Discovery::ByName(servers) => {
+                resolve(&cache, || net::dns::resolve_address(servers, &service.name, timeout))
+                    .ok_or_else(|| wire::Note::new("bootstrap-unresolved").with("name", &service.name))?
+            }
         };
         net::registry::Client::new(&service, address, ca.as_bytes(), timeout).fetch()
     };
@@ -109,7 +111,7 @@ pub(super) fn kubernetes_client(recorder: &Arc<Recorder>, target: &Kubernetes, p
         (target.clone(), pace.timeout, Arc::clone(recorder));
     blocking_client(recorder, ("kubernetes-write", Capability::Control), pace, move || {
         let api = net::kubernetes::Api::new(address, ca.as_bytes(), identity.expose().as_bytes(), timeout)?;
-        api.write("quorate-drill", &clock.now().to_string()).map(|()| None)
+        api.write_config_map("quorate-drill", &clock.now().to_string()).map(|()| None)
     })
 }
 
@@ -140,7 +142,7 @@ fn runtime() -> Result<tokio::runtime::Runtime, Error> {
 
 fn register(recorder: &Recorder, name: String, capability: Capability, kind: Kind, pace: &Pace) -> u16 {
     let (interval, timeout) = (micros(pace.probe), micros(pace.timeout));
-    recorder.client(Client { name, capability, kind, member: None, interval, patience: timeout })
+    recorder.client(Client { name, capability, kind, member: None, interval, timeout })
 }
 
 /// Sends probes at a fixed rate until the workload stops, and then waits for those in flight.

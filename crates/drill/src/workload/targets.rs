@@ -4,7 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use components::release;
 use model::{Capability, Cluster, DATABASE_PORT, EndpointKind, Health, Host, Protocol, Route, Service};
-use pki::kubernetes::Holder;
+use pki::kubernetes::Subject;
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
 use wire::ProbeKind;
@@ -18,13 +18,13 @@ use super::{Error, Platform};
 const CERTIFICATE_LIFE: Duration = Duration::hours(24);
 
 /// With a longer TTL, clients recover later than a trial waits for them.
-const LONGEST_TTL_S: u32 = 10;
+const MAX_TTL_S: u32 = 10;
 
 /// The largest number of hosts whose shared storage is probed.
 const MAX_MOUNTS: usize = 8;
 
 /// The largest number of workers that run the drill's pods.
-const WORKERS: usize = 8;
+const MAX_WORKERS: usize = 8;
 
 /// The services that the clients use.
 #[derive(Clone, Debug, Default)]
@@ -121,7 +121,7 @@ impl Targets {
     ///
     /// # Errors
     /// If the database account has no password, or a certificate cannot be issued.
-    pub fn of(
+    pub fn from_cluster(
         cluster: &Cluster,
         secrets: &ClusterSecrets,
         now: OffsetDateTime,
@@ -234,7 +234,7 @@ pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
 /// The bootstrap pair's address, if it fails over automatically and no service's page measures that capability.
 pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::registry::Service, Discovery)> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Artifacts);
-    let named = components::registry::name_servers(cluster).filter(|(_, ttl_s)| *ttl_s <= LONGEST_TTL_S);
+    let named = components::registry::name_servers(cluster).filter(|(_, ttl_s)| *ttl_s <= MAX_TTL_S);
     let named = named.map(|(servers, _)| servers.into_iter().map(|at| SocketAddr::new(at, net::dns::PORT)).collect());
     let found = address_of(cluster, model::BOOTSTRAP).map(Discovery::At).or(named.map(Discovery::ByName));
     components::registry::service(cluster).zip(found).filter(|_| !by_page)
@@ -249,7 +249,7 @@ pub(crate) fn api(cluster: &Cluster) -> Option<SocketAddr> {
 /// The nodes that run the drill's pods, unless a service's page already measures that capability.
 pub(crate) fn workers(cluster: &Cluster) -> Vec<&Host> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Workloads);
-    cluster.workers().into_iter().filter(|_| !by_page && api(cluster).is_some()).take(WORKERS).collect()
+    cluster.workers().into_iter().filter(|_| !by_page && api(cluster).is_some()).take(MAX_WORKERS).collect()
 }
 
 fn kubernetes(
@@ -260,7 +260,7 @@ fn kubernetes(
 ) -> Result<Option<Kubernetes>, Error> {
     let [ca, clients] = [CA, CLIENT_CA].map(|stem| components::kubernetes::authorities::authority(secrets, stem));
     let Some((ca, clients)) = ca.zip(clients) else { return Ok(None) };
-    let holder = Holder { days: 1, ..Holder::client("quorate:drill", Some(ADMINS)) };
+    let holder = Subject { days: 1, ..Subject::client("quorate:drill", Some(ADMINS)) };
     let issued = pki::kubernetes::issue(&clients, holder, None, now)?;
     let workers = workers(cluster).into_iter().map(|host| (host.name.to_string(), host.address)).collect();
     Ok(Some(Kubernetes {

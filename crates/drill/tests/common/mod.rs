@@ -19,7 +19,7 @@ pub fn history() -> History {
         kind,
         member: None,
         interval,
-        patience: 1_000_000,
+        timeout: 1_000_000,
     };
     let mut clients = vec![
         client("session", Capability::Database, Kind::Write, 20_000),

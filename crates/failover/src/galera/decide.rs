@@ -9,10 +9,10 @@ use super::{Report, State, candidates};
 
 /// A member's next recovery action.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Act {
+pub enum RecoveryAction {
     Nothing,
     /// Reports why it takes no action.
-    Say(Note),
+    Report(Note),
     /// Stops its server, which serves no clients, and deletes its saved view. It can then only join or bootstrap.
     Hold,
     /// Takes the lock if no report has changed, and bootstraps the cluster.
@@ -25,8 +25,8 @@ pub enum Act {
 
 /// The next action of `me`, whose own report is in `reports`. `members` is in the order of the cluster file. `locked`:
 /// a member has recently taken the lock, and may be bootstrapping.
-pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, locked: bool) -> Act {
-    let Some(own) = reports.get(me) else { return Act::Nothing };
+pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, locked: bool) -> RecoveryAction {
+    let Some(own) = reports.get(me) else { return RecoveryAction::Nothing };
     if reports.values().any(|r| r.state == State::Primary) {
         return decide_join(me, own, members, reports);
     }
@@ -37,54 +37,54 @@ pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, 
         State::Primary | State::Busy | State::Stopped => false,
     };
     if !needs_recovery {
-        return Act::Nothing;
+        return RecoveryAction::Nothing;
     }
     let absent: Vec<_> = members.iter().filter(|m| !reports.contains_key(*m)).map(String::as_str).collect();
     if !absent.is_empty() {
-        return Act::Say(Note::new("galera-recovery-needs-all").with("absent", absent.join(", ")));
+        return RecoveryAction::Report(Note::new("galera-recovery-needs-all").with("absent", absent.join(", ")));
     }
     // The CLI performs the initial bootstrap.
     if reports.values().all(|r| !r.position.formed) {
-        return Act::Nothing;
+        return RecoveryAction::Nothing;
     }
     let is_stopped = |r: &Report| matches!(r.state, State::Held | State::Stopped);
     if reports.values().any(|r| !is_stopped(r) && (!r.lasting || r.state == State::Busy)) {
-        return Act::Nothing;
+        return RecoveryAction::Nothing;
     }
     let positions: Vec<_> = members.iter().filter_map(|m| Some((m.as_str(), &reports.get(m)?.position))).collect();
     let all_stopped = reports.values().all(is_stopped);
     let chosen = match candidates(&positions) {
         Ok(chosen) => chosen,
         // An unknown position may become known once the member has stopped. Other errors are permanent.
-        Err(note) if all_stopped || note.code != code::GALERA_POSITION_UNKNOWN => return Act::Say(note),
+        Err(note) if all_stopped || note.code != code::GALERA_POSITION_UNKNOWN => return RecoveryAction::Report(note),
         Err(_) => vec![],
     };
     if own.state != State::Held {
-        return Act::Hold;
+        return RecoveryAction::Hold;
     }
     if !all_stopped {
-        return Act::Nothing;
+        return RecoveryAction::Nothing;
     }
     let stopped = |m: &str| reports.get(m).is_none_or(|r| r.state == State::Stopped);
     match chosen.iter().find(|m| !stopped(m)) {
-        None => Act::Say(Note::new("galera-recovery-latest-stopped").with("hosts", chosen.join(", "))),
-        Some(leader) if *leader == me && !locked => Act::Lead,
-        Some(leader) => Act::Say(Note::new("galera-recovery-under-way").with("leader", leader)),
+        None => RecoveryAction::Report(Note::new("galera-recovery-latest-stopped").with("hosts", chosen.join(", "))),
+        Some(leader) if *leader == me && !locked => RecoveryAction::Lead,
+        Some(leader) => RecoveryAction::Report(Note::new("galera-recovery-under-way").with("leader", leader)),
     }
 }
 
-/// Whether [`Act::Rejoin`] can help. A lost member's report outlives it, and every etcd election prolongs that.
+/// Whether [`RecoveryAction::Rejoin`] can help. A lost member's report outlives it, and every etcd election prolongs that.
 pub fn can_rejoin(reports: &BTreeMap<String, Report>, is_reachable: impl Fn(&str) -> bool) -> bool {
     reports.iter().any(|(host, report)| report.state == State::Primary && is_reachable(host))
 }
 
 /// A primary component exists, and the other members join it one at a time. A view change during catch-up can leave a
 /// member running outside the cluster ("IST didn't contain all write sets").
-fn decide_join(me: &str, own: &Report, members: &[String], reports: &BTreeMap<String, Report>) -> Act {
+fn decide_join(me: &str, own: &Report, members: &[String], reports: &BTreeMap<String, Report>) -> RecoveryAction {
     let state = |m: &String| reports.get(m).map(|r| r.state);
     match own.state {
-        State::Outside if own.lasting => Act::Rejoin,
-        State::Failed if own.lasting => Act::Join,
+        State::Outside if own.lasting => RecoveryAction::Rejoin,
+        State::Failed if own.lasting => RecoveryAction::Join,
         State::Held => {
             let first = members.iter().find(|m| state(m) == Some(State::Held));
             // A slow joiner is receiving a full state transfer, and the others do not wait for that.
@@ -92,11 +92,11 @@ fn decide_join(me: &str, own: &Report, members: &[String], reports: &BTreeMap<St
                 .values()
                 .any(|r| matches!(r.state, State::Waiting | State::Busy | State::Outside) && !r.lasting);
             if first.is_some_and(|m| m == me) && !joining {
-                Act::Join
+                RecoveryAction::Join
             } else {
-                Act::Say(Note::new("galera-recovery-queued"))
+                RecoveryAction::Report(Note::new("galera-recovery-queued"))
             }
         }
-        _ => Act::Nothing,
+        _ => RecoveryAction::Nothing,
     }
 }

@@ -21,9 +21,9 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use wire::{Note, code};
 
-pub use decide::{Act, can_rejoin, decide};
+pub use decide::{RecoveryAction, can_rejoin, decide};
 pub use failed_log::{BypassDetector, LogState};
-pub use progress::{CatchUp, Since};
+pub use progress::{CatchUp, ProgressTracker};
 pub use shutdown::Shutdown;
 pub use split::{Split, SplitDetector, SplitResponse, rival_size};
 

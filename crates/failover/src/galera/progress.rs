@@ -15,11 +15,11 @@ pub struct CatchUp {
 
 /// A member's last observed state, and since when it is unchanged.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Since(Option<((State, Option<CatchUp>), Duration)>);
+pub struct ProgressTracker(Option<((State, Option<CatchUp>), Duration)>);
 
-impl Since {
+impl ProgressTracker {
     /// Records an observation, and returns whether there has been no progress for [`STUCK_TIMEOUT`].
-    pub fn lasts(&mut self, state: State, catching_up: Option<CatchUp>, now: Duration) -> bool {
+    pub fn is_stuck(&mut self, state: State, catching_up: Option<CatchUp>, now: Duration) -> bool {
         let (seen, works) = ((state, catching_up), catching_up.is_some_and(|c| c.applying));
         let since = self.0.filter(|(before, _)| *before == seen && !works).map_or(now, |(_, since)| since);
         self.0 = Some((seen, since));
@@ -33,8 +33,8 @@ mod tests {
 
     /// The first second of ten minutes in which a member outside the group counts as stuck.
     fn stuck(seen: impl Fn(u64) -> Option<CatchUp>) -> Option<u64> {
-        let mut since = Since::default();
-        (0..600).find(|s| since.lasts(State::Outside, seen(*s), Duration::from_secs(*s)))
+        let mut since = ProgressTracker::default();
+        (0..600).find(|s| since.is_stuck(State::Outside, seen(*s), Duration::from_secs(*s)))
     }
 
     #[test]

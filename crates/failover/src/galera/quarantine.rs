@@ -37,7 +37,7 @@ pub enum Condition {
 
 /// The local server's place in the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum MemberStatus {
     Synced {
         votes: usize,
         arbitrators: usize,
@@ -52,7 +52,7 @@ pub enum Standing {
 #[derive(Clone, Debug)]
 pub struct Observation {
     pub now: Duration,
-    pub standing: Standing,
+    pub standing: MemberStatus,
     /// How late the server's reply to a ping was, or how long a flush took while this member delayed the others.
     pub delay: Duration,
     /// A lasting fault, such as packet loss.
@@ -100,9 +100,9 @@ impl Quarantine {
         let is_reliable = self.fault(seen).is_none() && self.stalls.len() + 1 < STALL_LIMIT.0;
         match seen.standing {
             _ if self.is_isolated() => Condition::Outside,
-            Standing::Synced { .. } if is_reliable => Condition::Reliable,
-            Standing::Synced { .. } | Standing::Transferring => Condition::Degraded,
-            Standing::NonPrimary | Standing::Unknown => Condition::Outside,
+            MemberStatus::Synced { .. } if is_reliable => Condition::Reliable,
+            MemberStatus::Synced { .. } | MemberStatus::Transferring => Condition::Degraded,
+            MemberStatus::NonPrimary | MemberStatus::Unknown => Condition::Outside,
         }
     }
 
@@ -112,20 +112,20 @@ impl Quarantine {
             return self.review_isolation(seen, &peers());
         }
         let reason = match seen.standing {
-            Standing::Unknown => return,
+            MemberStatus::Unknown => return,
             _ if seen.paused => None,
-            Standing::Synced { votes, arbitrators } => self.fault(seen).filter(|_| {
+            MemberStatus::Synced { votes, arbitrators } => self.fault(seen).filter(|_| {
                 let reliable = peers().into_iter().filter(|peer| *peer == Condition::Reliable).count();
                 reliable > 0 && 2 * (reliable + arbitrators) > votes
             }),
             // There is no time to ask the peers before Galera reconnects. The next review does.
-            Standing::NonPrimary if self.was_dispensable => {
+            MemberStatus::NonPrimary if self.was_dispensable => {
                 self.fault(seen).or_else(|| Some(Note::new("galera-lost-contact")))
             }
-            Standing::NonPrimary => self.fault(seen).filter(|_| has_primary(&peers())),
-            Standing::Transferring => None,
+            MemberStatus::NonPrimary => self.fault(seen).filter(|_| has_primary(&peers())),
+            MemberStatus::Transferring => None,
         };
-        self.was_dispensable = reason.is_none() && matches!(seen.standing, Standing::Synced { votes: 3.., .. });
+        self.was_dispensable = reason.is_none() && matches!(seen.standing, MemberStatus::Synced { votes: 3.., .. });
         let hold = backoff(MIN_HOLD, self.last_return, seen.now);
         self.isolation =
             reason.map(|reason| Isolation { reason, hold, last_fault: seen.now, confirmed: false, had_contact: false });
@@ -201,10 +201,10 @@ mod tests {
             for _ in 0..seconds.parse().unwrap() {
                 let was_isolated = quarantine.is_isolated();
                 let standing = match () {
-                    () if was_isolated || own.contains("out") => Standing::NonPrimary,
-                    () if own.contains("donor") => Standing::Transferring,
-                    () if own.contains("last") => Standing::Synced { votes: 2, arbitrators: 1 },
-                    () => Standing::Synced { votes: 3, arbitrators: own.contains("arbitrator").into() },
+                    () if was_isolated || own.contains("out") => MemberStatus::NonPrimary,
+                    () if own.contains("donor") => MemberStatus::Transferring,
+                    () if own.contains("last") => MemberStatus::Synced { votes: 2, arbitrators: 1 },
+                    () => MemberStatus::Synced { votes: 3, arbitrators: own.contains("arbitrator").into() },
                 };
                 let seen = Observation {
                     now: Duration::from_secs(second),

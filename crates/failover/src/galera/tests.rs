@@ -22,7 +22,7 @@ fn members() -> Vec<String> {
 fn acts(reports: [Option<Report>; 3]) -> [String; 3] {
     let known: BTreeMap<_, _> = MEMBERS.iter().zip(reports).filter_map(|(m, r)| Some(((*m).to_owned(), r?))).collect();
     MEMBERS.map(|me| match decide(me, &members(), &known, false) {
-        Act::Say(note) => note.to_string(),
+        RecoveryAction::Report(note) => note.to_string(),
         act => format!("{act:?}"),
     })
 }
@@ -43,8 +43,8 @@ fn deadlocked_members_stop_and_the_most_advanced_bootstraps() {
 #[test]
 fn no_member_bootstraps_while_the_lock_is_held() {
     let reports: BTreeMap<_, _> = members().into_iter().map(|m| (m, report(State::Held, at(7)))).collect();
-    assert_eq!(decide("a", &members(), &reports, false), Act::Lead);
-    assert!(matches!(decide("a", &members(), &reports, true), Act::Say(_)));
+    assert_eq!(decide("a", &members(), &reports, false), RecoveryAction::Lead);
+    assert!(matches!(decide("a", &members(), &reports, true), RecoveryAction::Report(_)));
 }
 
 #[test]
@@ -145,16 +145,16 @@ fn every_order_of_actions_ends_in_one_cluster() {
             let mut next = world.clone();
             let own = next.get_mut(me).unwrap();
             match act {
-                Act::Nothing | Act::Say(_) => continue,
-                Act::Hold => own.state = Held,
-                Act::Lead => {
+                RecoveryAction::Nothing | RecoveryAction::Report(_) => continue,
+                RecoveryAction::Hold => own.state = Held,
+                RecoveryAction::Lead => {
                     assert_eq!((led, own.position.seqno), (None, latest));
                     own.state = Primary;
                 }
-                Act::Join | Act::Rejoin => (own.state, own.position.seqno) = (Primary, latest),
+                RecoveryAction::Join | RecoveryAction::Rejoin => (own.state, own.position.seqno) = (Primary, latest),
             }
             moved = true;
-            walk(&next, if act == Act::Lead { Some(me) } else { led }, seen);
+            walk(&next, if act == RecoveryAction::Lead { Some(me) } else { led }, seen);
         }
         assert!(moved || world.values().all(|r| r.state == Primary), "stuck: {world:?}");
     }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{EtcdWrite, LeaderState, Lease, Node, Observed, Phase};
-use crate::{Action, Ended, Event, Leader, Order, Server, Stored, Task};
+use crate::{Action, Event, Leader, OperatorCommand, Server, Task, TaskOutcome, WriteOutcome};
 
 /// The delay after a failed start or copy.
 const RETRY_INTERVAL: Duration = Duration::from_secs(3);
@@ -16,17 +16,17 @@ impl Node {
     pub(super) fn apply_event(&mut self, now: Duration, event: Event, out: &mut Vec<Action>) {
         match event {
             Event::Tick => {}
-            Event::Resting(hosts) => self.in_maintenance = hosts,
+            Event::InMaintenance(hosts) => self.in_maintenance = hosts,
             Event::Impaired(hosts) => self.impaired = hosts,
             Event::PeersAnswered { sent, confirmed } => self.on_peer_confirmations(now, sent, &confirmed, out),
-            Event::EtcdFacts { view, asked } => self.on_etcd_facts(now, view, asked, out),
-            Event::ServerFacts { local, asked } => {
+            Event::EtcdFacts { view, as_of: asked } => self.on_etcd_facts(now, view, asked, out),
+            Event::ServerFacts { local, as_of: asked } => {
                 // Replies can arrive out of order.
                 if self.local.as_ref().is_some_and(|at| at.as_of > asked) {
                     return;
                 }
                 match local.server {
-                    Server::Silent => self.unresponsive_since = self.unresponsive_since.or(Some(asked)),
+                    Server::Unresponsive => self.unresponsive_since = self.unresponsive_since.or(Some(asked)),
                     Server::Up(_) | Server::Stopped => self.unresponsive_since = None,
                 }
                 if local.busy {
@@ -52,14 +52,15 @@ impl Node {
                     lead.renew_at = now + self.settings.timing.renew / 5;
                 }
             }
-            Event::Amended(stored) => self.on_record_update_result(now, stored),
-            Event::Told(stored) => {
-                let published_report = self.lanes.pending_report.take().filter(|_| matches!(stored, Stored::Done(_)));
+            Event::RecordUpdated(stored) => self.on_record_update_result(now, stored),
+            Event::ReportPublished(stored) => {
+                let published_report =
+                    self.lanes.pending_report.take().filter(|_| matches!(stored, WriteOutcome::Done(_)));
                 self.on_heartbeat_result(now, published_report.is_some(), out);
                 if published_report.is_none() {
                     (self.next_report_at, self.report_failed_at) = (now + REPORT_RETRY_INTERVAL, now);
                 }
-                if let (Stored::Done(revision), Some(report)) = (stored, published_report) {
+                if let (WriteOutcome::Done(revision), Some(report)) = (stored, published_report) {
                     self.last_report = Some(Observed { value: report.clone(), as_of: now });
                     let me = self.settings.me.clone();
                     if let Some(at) = &mut self.view
@@ -82,8 +83,8 @@ impl Node {
                     at.as_of = now;
                 }
             }
-            Event::Served { task, ended } => {
-                let done = ended == Ended::Done;
+            Event::TaskEnded { task, ended } => {
+                let done = ended == TaskOutcome::Done;
                 self.lanes.task = None;
                 self.lanes.probe_stale_before = now;
                 if matches!(task, Task::Follow(_) | Task::Rebuild(_)) {
@@ -91,11 +92,11 @@ impl Node {
                     self.lineage = if done { lineage } else { self.lineage };
                 }
                 if matches!(task, Task::Start(_)) || (matches!(task, Task::Rebuild(_)) && done) {
-                    self.recovery_failed = ended == Ended::RecoveryFailed;
+                    self.recovery_failed = ended == TaskOutcome::RecoveryFailed;
                 }
                 match task {
                     // Another start would fail in the same way.
-                    Task::Start(_) if ended == Ended::RecoveryFailed => {}
+                    Task::Start(_) if ended == TaskOutcome::RecoveryFailed => {}
                     Task::Start(_) | Task::Rebuild(_) | Task::Follow(_) | Task::AuditLog if !done => {
                         self.retry_at = now + RETRY_INTERVAL
                     }
@@ -121,14 +122,16 @@ impl Node {
             Event::Ordered(order) => {
                 self.orders.received_at = now;
                 match order {
-                    Order::Found => self.orders.bootstrap = true,
-                    Order::Force => self.orders.force = true,
-                    Order::Rest => self.orders.stop_requested_at = self.orders.stop_requested_at.or(Some(now)),
-                    Order::Pause(paused) => self.orders.pause = self.own_record().and(Some(paused)),
-                    Order::Rebuild => self.orders.rebuild = true,
+                    OperatorCommand::Bootstrap => self.orders.bootstrap = true,
+                    OperatorCommand::Force => self.orders.force = true,
+                    OperatorCommand::PrepareStop => {
+                        self.orders.stop_requested_at = self.orders.stop_requested_at.or(Some(now))
+                    }
+                    OperatorCommand::Pause(paused) => self.orders.pause = self.own_record().and(Some(paused)),
+                    OperatorCommand::Rebuild => self.orders.rebuild = true,
                     // A host without the lease drops the order, so that it does not switch over after a later
                     // promotion.
-                    Order::Switchover { to } => {
+                    OperatorCommand::Switchover { to } => {
                         self.orders.switchover = matches!(self.phase, Phase::Lead(_)).then_some(to);
                     }
                 }
@@ -161,9 +164,9 @@ impl Node {
     }
 
     /// The lease is counted from when the claim was sent, which is no later than its start in etcd.
-    fn on_claim_result(&mut self, now: Duration, stored: Stored, sent: Duration, out: &mut Vec<Action>) {
+    fn on_claim_result(&mut self, now: Duration, stored: WriteOutcome, sent: Duration, out: &mut Vec<Action>) {
         self.lanes.etcd_write = None;
-        let Stored::Done(epoch) = stored else {
+        let WriteOutcome::Done(epoch) = stored else {
             // If the claim succeeded without a reply, a later view shows this host as the leader, and it releases that
             // key.
             self.lanes.view_stale_before = now;
@@ -183,16 +186,16 @@ impl Node {
         self.phase = Phase::Lead(LeaderState::new(lease, now));
         // From now on, the lease determines client access.
         if self.client_port.read_until.take().is_some() {
-            out.push(Action::Shut);
+            out.push(Action::CloseGate);
         }
-        out.push(Action::Keep(Some(lease)));
+        out.push(Action::PersistLease(Some(lease)));
     }
 
     /// A committed update is applied to the view at once. Otherwise, decisions wait for a new read of etcd.
-    fn on_record_update_result(&mut self, now: Duration, stored: Stored) {
+    fn on_record_update_result(&mut self, now: Duration, stored: WriteOutcome) {
         let work = self.lanes.etcd_write.take();
         match (stored, work, &mut self.view) {
-            (Stored::Done(revision), Some(EtcdWrite::Amend(amendment)), Some(at)) => {
+            (WriteOutcome::Done(revision), Some(EtcdWrite::Amend(amendment)), Some(at)) => {
                 at.value.revision = at.value.revision.max(revision);
                 self.lanes.settled_revision = Some(revision);
                 if amendment.record.primary.host == self.settings.me {
@@ -200,7 +203,7 @@ impl Node {
                 }
                 at.value.record = Some((amendment.record, revision));
             }
-            (Stored::Unknown, ..) => {
+            (WriteOutcome::Unknown, ..) => {
                 self.lanes.settled_revision = None;
                 self.lanes.view_stale_before = now;
             }

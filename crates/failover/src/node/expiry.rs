@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::renewal::Renewal;
 use super::{EtcdWrite, Node, Phase};
-use crate::{Action, Leader, Record, Stored};
+use crate::{Action, Leader, Record, WriteOutcome};
 
 /// From its first read of etcd, a restarted agent has this long to renew an inherited lease that etcd has not expired yet.
 const RESTART_GRACE: Duration = Duration::from_secs(1);
@@ -55,10 +55,17 @@ impl Node {
         out.push(action);
     }
 
-    pub(super) fn on_reacquire_result(&mut self, now: Duration, stored: Stored, sent: Duration, out: &mut Vec<Action>) {
+    pub(super) fn on_reacquire_result(
+        &mut self,
+        now: Duration,
+        stored: WriteOutcome,
+        sent: Duration,
+        out: &mut Vec<Action>,
+    ) {
         self.lanes.etcd_write = None;
         self.lanes.view_stale_before = now;
-        let (Stored::Done(epoch), Phase::Lead(lead), Some(view)) = (stored, &mut self.phase, &mut self.view) else {
+        let (WriteOutcome::Done(epoch), Phase::Lead(lead), Some(view)) = (stored, &mut self.phase, &mut self.view)
+        else {
             return;
         };
         let until = sent + self.settings.timing.fence;
@@ -70,7 +77,7 @@ impl Node {
             view.value.leader = Some(Leader { host: self.settings.me.clone(), epoch });
             view.value.revision = epoch;
         }
-        out.push(Action::Keep(Some(lead.lease)));
+        out.push(Action::PersistLease(Some(lead.lease)));
     }
 }
 

@@ -71,7 +71,7 @@ impl Node {
         {
             self.lanes.awaiting_peers = true;
             lead.failsafe.requested_at = Some(now);
-            out.push(Action::AskPeers);
+            out.push(Action::RequestConfirmations);
         }
     }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{EtcdWrite, Node, Observed, Phase};
-use crate::{Action, Amendment, BinaryLog, EtcdFacts, Leader, Member, Record, Role, Server, Task, Up};
+use crate::{Action, BinaryLog, EtcdFacts, Leader, Member, Record, RecordUpdate, Role, Server, ServerStatus, Task};
 
 /// How long a free lease is reserved for the target of a switchover.
 const SWITCHOVER_GRACE: Duration = Duration::from_secs(2);
@@ -13,7 +13,7 @@ impl Node {
         if !self.client_port.in_sync || self.client_port.open_until.is_some() {
             self.client_port.in_sync = true;
             self.client_port.open_until = None;
-            out.push(Action::Shut);
+            out.push(Action::CloseGate);
         }
         self.release_virtual_ip(out);
         let waits = self.follow_step(now, out);
@@ -34,17 +34,17 @@ impl Node {
                     && up.source.as_ref().is_some_and(|s| !s.diverged && !s.rows_differ)
                     && !self.lanes.killing
             }
-            Some(Server::Silent) if !self.lanes.killing => return,
+            Some(Server::Unresponsive) if !self.lanes.killing => return,
             _ => false,
         };
         let validity = self.settings.timing.fence;
         if !reads {
             if self.client_port.read_until.take().is_some() {
-                out.push(Action::Shut);
+                out.push(Action::CloseGate);
             }
         } else if self.client_port.read_until.is_none_or(|until| until < now + validity / 2) {
             self.client_port.read_until = Some(now + validity);
-            out.push(Action::Read { until: now + validity });
+            out.push(Action::OpenGateReadOnly { until: now + validity });
         }
     }
 
@@ -82,7 +82,7 @@ impl Node {
             }
             return Some("stale-lead");
         }
-        let Some(record) = view.known() else { return self.bootstrap_if_ordered(now, &view, out) };
+        let Some(record) = view.current_record() else { return self.bootstrap_if_ordered(now, &view, out) };
         match view.leader.as_ref() {
             None => self.claim_if_eligible(now, record, &view, out),
             Some(leader) if leader.epoch == record.epoch => {
@@ -168,7 +168,7 @@ impl Node {
                 }
                 return Some("start");
             }
-            Server::Silent => return Some("server-silent"),
+            Server::Unresponsive => return Some("server-silent"),
         };
         if up.source.as_ref().is_some_and(|source| source.unaudited) {
             if now >= self.retry_at {
@@ -176,7 +176,7 @@ impl Node {
             }
             return Some("audit");
         }
-        if up.log == BinaryLog::Failed && !up.out_of_space && self.server_idle() && self.needed(now).is_none() {
+        if up.log == BinaryLog::Failed && !up.out_of_space && self.server_idle() && self.stop_blocker(now).is_none() {
             self.fence("log-failed", false, out);
             return None;
         }
@@ -233,7 +233,7 @@ impl Node {
 
     /// Enables acknowledgements only after this host's report announces them, and disables them as soon as they are not
     /// wanted.
-    fn update_semi_sync(&mut self, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
+    fn update_semi_sync(&mut self, record: &Record, up: &ServerStatus, view: &EtcdFacts, out: &mut Vec<Action>) {
         let wanted = self.record_requires_acks(record, up, view);
         let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == up.instance);
         if wanted != up.semi_replica && (!wanted || declared) {
@@ -242,7 +242,7 @@ impl Node {
     }
 
     /// Whether the record requires this server instance to acknowledge.
-    pub(super) fn record_requires_acks(&self, record: &Record, up: &Up, view: &EtcdFacts) -> bool {
+    pub(super) fn record_requires_acks(&self, record: &Record, up: &ServerStatus, view: &EtcdFacts) -> bool {
         let me = self.me();
         match record.member(me) {
             Some(member) if member.instance == up.instance => {
@@ -329,7 +329,7 @@ impl Node {
                     Eligibility::None
                 }
             }
-            Server::Stopped | Server::Silent => Eligibility::None,
+            Server::Stopped | Server::Unresponsive => Eligibility::None,
         }
     }
 
@@ -357,7 +357,8 @@ impl Node {
         if self.etcd_idle() && self.server_idle() {
             let member = Member { host: self.me().to_owned(), instance: up.instance.clone() };
             let record = Record { sync: vec![member], wanted: None, handover: None, paused: false, ..record.clone() };
-            let amendment = Amendment { record, seen: view.record_revision(), epoch: None, unchanged: [].into() };
+            let amendment =
+                RecordUpdate { record, expected_revision: view.record_revision(), epoch: None, unchanged: [].into() };
             self.send_record_update(amendment, out);
         }
     }

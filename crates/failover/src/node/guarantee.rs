@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::{Node, Phase};
-use crate::{Action, BinaryLog, EtcdFacts, OnReplicaLoss, Position, Record, Task, Up};
+use crate::{Action, BinaryLog, EtcdFacts, OnReplicaLoss, Position, Record, ServerStatus, Task};
 
 /// A new log starts this far beyond the highest known sequence number. No replica finds its position in it, even if it is
 /// offline now, so each one is cloned.
@@ -38,13 +38,13 @@ impl Node {
                 (highest, semi_sync_bypassed, Some(fallbacks));
             lead.log_restarted &= recorded;
         }
-        if let Some(breach) = self.breach().filter(|_| !paused) {
+        if let Some(breach) = self.guarantee_violation().filter(|_| !paused) {
             self.close_gate(breach, out);
         }
     }
 
     /// Why this primary's server no longer provides the durability that the record states.
-    pub fn breach(&self) -> Option<&'static str> {
+    pub fn guarantee_violation(&self) -> Option<&'static str> {
         let Phase::Lead(lead) = &self.phase else { return None };
         self.log_broken_at.and(Some("log-broken")).or(lead.semi_sync_bypassed.then_some("semi-sync-off"))
     }
@@ -55,7 +55,7 @@ impl Node {
     }
 
     /// Why no replica can be synchronous at present, whatever it has received.
-    pub fn obstacle(&self) -> Option<&'static str> {
+    pub fn sync_blocker(&self) -> Option<&'static str> {
         let (up, view, record) = (self.up()?, self.view()?, self.own_record()?);
         let members = view.reports.values().filter(|(report, _)| report.semi).count();
         let observed = self.local.as_ref()?.as_of;
@@ -69,7 +69,13 @@ impl Node {
     }
 
     /// Replaces a broken log with that of a new lineage. Returns whether clients must wait.
-    pub(super) fn repair_log(&mut self, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) -> bool {
+    pub(super) fn repair_log(
+        &mut self,
+        record: &Record,
+        up: &ServerStatus,
+        view: &EtcdFacts,
+        out: &mut Vec<Action>,
+    ) -> bool {
         let (Some(broken_at), Phase::Lead(lead)) = (record.log_broken_at, &self.phase) else { return false };
         let (restarted, highest) = (lead.log_restarted, lead.highest_sequence.max(broken_at));
         let postponed = record.paused || up.out_of_space || up.log == BinaryLog::Filtered;

@@ -15,36 +15,36 @@ const REPORT_DELAY: Duration = Duration::from_millis(500);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StopBlocker {
     /// It holds the lease, or is acquiring it.
-    Leads,
+    HoldsLease,
     /// It is synchronous, and another replica can take its place.
-    UntilRelieved,
+    AwaitsReplacement,
     /// It may be synchronous and has no recent report from the primary, so it may have the only copy of some
     /// acknowledged writes.
-    ToTakeOver,
+    MayTakeOver,
 }
 
 impl Node {
     /// Why this host's server must keep running, if it must.
-    pub fn needed(&self, now: Duration) -> Option<StopBlocker> {
+    pub fn stop_blocker(&self, now: Duration) -> Option<StopBlocker> {
         if !matches!(self.phase, Phase::Follow { .. }) {
-            return Some(StopBlocker::Leads);
+            return Some(StopBlocker::HoldsLease);
         }
         if self.local().is_some_and(|local| local.server == Server::Stopped) {
             return None;
         }
-        let Some(view) = self.view() else { return Some(StopBlocker::ToTakeOver) };
-        let record = view.known()?;
+        let Some(view) = self.view() else { return Some(StopBlocker::MayTakeOver) };
+        let record = view.current_record()?;
         let named = record.member(self.me());
         if named.is_none() && record.wanted.as_deref() != Some(self.me()) {
             return None;
         }
         if let Some(named) = named.filter(|_| !self.is_primary_alive(now, record, view)) {
             // A server that misses one probe is still the same instance at the next.
-            return self.up().is_none_or(|up| up.instance == named.instance).then_some(StopBlocker::ToTakeOver);
+            return self.up().is_none_or(|up| up.instance == named.instance).then_some(StopBlocker::MayTakeOver);
         }
         // The primary may have added this host to the record since the last read.
         if view.leader.is_some() && !self.is_primary_alive(now, record, view) {
-            return Some(StopBlocker::ToTakeOver);
+            return Some(StopBlocker::MayTakeOver);
         }
         // Right after a switchover the others do not follow the new primary yet.
         let follows = |report: &Report| report.source.is_some() && report.sql;
@@ -54,7 +54,7 @@ impl Node {
                 && view.report(host).is_some_and(follows)
         };
         let mut others = self.settings.hosts.iter().filter(|host| *host != self.me() && **host != record.primary.host);
-        others.any(can_replace).then_some(StopBlocker::UntilRelieved)
+        others.any(can_replace).then_some(StopBlocker::AwaitsReplacement)
     }
 
     /// A failed primary's lease outlives it by seconds, so it must have reported since this host's `Order::Rest`.

@@ -48,7 +48,7 @@ use self::flapping::IncidentCounter;
 pub use self::maintenance::StopBlocker;
 use self::renewal::Renewal;
 use self::takeover::Heartbeat;
-use crate::{Action, Amendment, EtcdFacts, Event, LocalState, Record, Report, Server, Settings, Task, Up};
+use crate::{Action, EtcdFacts, Event, LocalState, Record, RecordUpdate, Report, Server, ServerStatus, Settings, Task};
 
 /// How long operator orders stay valid.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(60);
@@ -110,7 +110,7 @@ pub struct Node {
     no_claim_before: Duration,
     /// After a failed start or copy, the earliest time for the next attempt.
     retry_at: Duration,
-    /// The server did not start as a replica, and only a clone repairs it ([`crate::Ended::RecoveryFailed`]).
+    /// The server did not start as a replica, and only a clone repairs it ([`crate::TaskOutcome::RecoveryFailed`]).
     recovery_failed: bool,
     /// The revision of each host's report, and when that revision was first seen.
     reports_seen: BTreeMap<String, (u64, Duration)>,
@@ -277,7 +277,7 @@ struct Lanes {
 enum EtcdWrite {
     Claim,
     Reacquire,
-    Amend(Box<Amendment>),
+    Amend(Box<RecordUpdate>),
     Release,
     Depose,
 }
@@ -399,7 +399,7 @@ impl Node {
     }
 
     /// The host from which this one is being cloned.
-    pub fn copies_from(&self) -> Option<&str> {
+    pub fn clone_source(&self) -> Option<&str> {
         match &self.lanes.task {
             Some(Task::Rebuild(source)) => Some(source),
             _ => None,
@@ -441,7 +441,7 @@ impl Node {
     /// How long commits have waited without any acknowledgement. A probe over an existing connection cannot show
     /// whether this server or a replica is the cause: a server can hang on new connections and commits while it still
     /// answers existing sessions.
-    pub fn in_vain(&self, now: Duration) -> Duration {
+    pub fn commit_wait(&self, now: Duration) -> Duration {
         let Phase::Lead(LeaderState { stalled: Some((since, _)), .. }) = &self.phase else { return Duration::ZERO };
         now.saturating_sub(*since)
     }
@@ -494,7 +494,7 @@ impl Node {
     }
 
     fn record(&self) -> Option<&Record> {
-        self.view().and_then(EtcdFacts::known)
+        self.view().and_then(EtcdFacts::current_record)
     }
 
     /// The record, if it names this host as the primary.
@@ -502,7 +502,7 @@ impl Node {
         self.record().filter(|record| record.primary.host == self.me())
     }
 
-    fn up(&self) -> Option<&Up> {
+    fn up(&self) -> Option<&ServerStatus> {
         match self.local() {
             Some(LocalState { server: Server::Up(up), .. }) => Some(up),
             _ => None,
@@ -535,7 +535,7 @@ impl Node {
     fn start_task(&mut self, task: Task, out: &mut Vec<Action>) {
         if self.server_idle() {
             self.lanes.task = Some(task.clone());
-            out.push(Action::Serve(task));
+            out.push(Action::RunTask(task));
         }
     }
 
@@ -545,7 +545,7 @@ impl Node {
         match &self.phase {
             Phase::Lead(lead) if !lead.lease.opened => {
                 let epoch = lead.lease.epoch;
-                out.push(Action::Keep(None));
+                out.push(Action::PersistLease(None));
                 self.phase = Phase::Follow { waits: Some(why) };
                 if release && self.lanes.etcd_write.is_none() {
                     self.release(now, epoch, out);
@@ -561,13 +561,13 @@ impl Node {
             Phase::Lead(lead) => Some(lead.lease.epoch),
             _ => None,
         };
-        out.push(Action::Shut);
+        out.push(Action::CloseGate);
         self.client_port = ClientPort { in_sync: true, open_until: None, read_until: None, may_hold_vip: true };
         if !self.lanes.killing {
             self.lanes.killing = true;
             out.push(Action::Kill);
         }
-        out.push(Action::Keep(None));
+        out.push(Action::PersistLease(None));
         self.phase = Phase::Fence { why, release: epoch.filter(|_| release) };
     }
 
@@ -589,7 +589,7 @@ impl Node {
     /// Releases the leader key of an epoch. The server must be read-only or stopped.
     fn release(&mut self, now: Duration, epoch: u64, out: &mut Vec<Action>) {
         self.lanes.etcd_write = Some(EtcdWrite::Release);
-        out.push(Action::Keep(None));
+        out.push(Action::PersistLease(None));
         out.push(Action::Release { epoch });
         // Hold off only if another host is eligible.
         let others = self.record().is_some_and(|r| !r.sync.is_empty());
@@ -599,7 +599,7 @@ impl Node {
 
     fn release_virtual_ip(&mut self, out: &mut Vec<Action>) {
         if std::mem::take(&mut self.client_port.may_hold_vip) {
-            out.push(Action::Withdraw);
+            out.push(Action::ReleaseVip);
         }
     }
 
@@ -607,13 +607,13 @@ impl Node {
     fn update_record(&mut self, record: Record, out: &mut Vec<Action>) {
         if let Some(view) = self.view().filter(|_| self.etcd_idle()) {
             let (seen, epoch) = (view.record_revision(), Some(record.epoch));
-            self.send_record_update(Amendment { record, seen, epoch, unchanged: [].into() }, out);
+            self.send_record_update(RecordUpdate { record, expected_revision: seen, epoch, unchanged: [].into() }, out);
         }
     }
 
-    fn send_record_update(&mut self, amendment: Amendment, out: &mut Vec<Action>) {
+    fn send_record_update(&mut self, amendment: RecordUpdate, out: &mut Vec<Action>) {
         self.lanes.etcd_write = Some(EtcdWrite::Amend(Box::new(amendment.clone())));
-        out.push(Action::Amend(amendment));
+        out.push(Action::UpdateRecord(amendment));
     }
 }
 

@@ -48,7 +48,7 @@ impl Node {
                 lead.lease.pinned = false;
                 let lease = lead.lease;
                 self.renew_gate(out);
-                out.push(Action::Keep(Some(lease)));
+                out.push(Action::PersistLease(Some(lease)));
                 // Firewall actions run in order, so the next admission proves that its deadline is in force.
                 self.admitted = None;
             }
@@ -57,7 +57,7 @@ impl Node {
                 return;
             }
             lead.lease.pinned = true;
-            out.push(Action::Keep(Some(lead.lease)));
+            out.push(Action::PersistLease(Some(lead.lease)));
             self.renew_gate(out);
         } else if wanted || (record.paused && self.admitted.is_some()) {
             self.update_record(Record { paused: wanted, ..record.clone() }, out);

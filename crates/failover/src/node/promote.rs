@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use super::{Node, Phase};
-use crate::{Action, BinaryLog, EtcdFacts, Member, Place, Position, Record, Role, Server, Task, Up};
+use crate::{Action, BinaryLog, DataDirectory, EtcdFacts, Member, Position, Record, Role, Server, ServerStatus, Task};
 
 /// With two synchronous replicas, how long to wait for the other's report.
 const OTHER_REPLICA_TIMEOUT: Duration = Duration::from_secs(3);
@@ -42,7 +42,7 @@ impl Node {
         if self.local.as_ref().is_none_or(|at| at.as_of < since) {
             return;
         }
-        match view.known() {
+        match view.current_record() {
             Some(record) if record.epoch == epoch => self.serve(now, &record.clone(), &view, out),
             // The lease was reacquired, and the server has kept running.
             Some(record) if opened && record.primary.host == self.me() => {
@@ -85,8 +85,8 @@ impl Node {
                 }
                 return Some("start");
             }
-            Some(Server::Silent) if last && now.saturating_sub(since) <= START_TIMEOUT => return Some("start"),
-            Some(Server::Silent)
+            Some(Server::Unresponsive) if last && now.saturating_sub(since) <= START_TIMEOUT => return Some("start"),
+            Some(Server::Unresponsive)
                 if self.unresponsive_since.is_none_or(|at| now.saturating_sub(at) < self.settings.timing.silence) =>
             {
                 return Some("look");
@@ -111,7 +111,7 @@ impl Node {
         now: Duration,
         since: Duration,
         record: Option<&Record>,
-        up: &Up,
+        up: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
@@ -151,7 +151,7 @@ impl Node {
         now: Duration,
         since: Duration,
         member: Option<Member>,
-        up: &Up,
+        up: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
@@ -204,7 +204,7 @@ impl Node {
             && !lead.sessions_closed
         {
             lead.sessions_closed = true;
-            self.start_task(Task::Dismiss, out);
+            self.start_task(Task::CloseSessions, out);
         }
     }
 
@@ -212,7 +212,7 @@ impl Node {
     /// reported its position.
     fn other_is_ahead(&self, received: &Position, view: &EtcdFacts) -> Option<bool> {
         let Phase::Lead(lead) = &self.phase else { return None };
-        for other in view.known()?.sync.iter().filter(|m| m.host != self.me()) {
+        for other in view.current_record()?.sync.iter().filter(|m| m.host != self.me()) {
             let report = view
                 .report(&other.host)
                 .filter(|r| r.instance == other.instance && r.stopped_for == Some(lead.lease.epoch))?;
@@ -236,12 +236,12 @@ impl Node {
         let epoch = lead.lease.epoch;
         let Some(data) = self.local().and_then(|s| s.data.clone()) else { return };
         if self.server_idle() {
-            let primary = Place { host: self.me().to_owned(), data };
+            let primary = DataDirectory { host: self.me().to_owned(), data };
             let (lineage, begins) = (log.0.unwrap_or(epoch), log.1);
-            let paused = view.known().is_some_and(|record| record.paused);
+            let paused = view.current_record().is_some_and(|record| record.paused);
             let (wanted, handover) = (None, None);
             // Also after a forced failover: the former primary has writes that its position does not show.
-            let log_broken_at = view.known().and_then(|record| record.log_broken_at).or(self.log_broken_at);
+            let log_broken_at = view.current_record().and_then(|record| record.log_broken_at).or(self.log_broken_at);
             self.update_record(
                 Record { epoch, primary, lineage, begins, sync, wanted, handover, paused, log_broken_at },
                 out,

@@ -42,7 +42,7 @@ impl LeaderState {
     pub(super) fn extend_to(&mut self, until: Duration, out: &mut Vec<Action>) {
         if until > self.lease.until {
             self.lease.until = until;
-            out.push(Action::Keep(Some(self.lease)));
+            out.push(Action::PersistLease(Some(self.lease)));
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{Node, Phase};
-use crate::{Action, BinaryLog, EtcdFacts, Report, Server, Task, Up};
+use crate::{Action, BinaryLog, EtcdFacts, Report, Server, ServerStatus, Task};
 
 /// An unchanged report is repeated at this interval, to show that the agent is alive.
 const UNCHANGED_INTERVAL: Duration = Duration::from_secs(2);
@@ -43,7 +43,7 @@ impl Node {
             }
             self.lanes.heartbeat_sent = heartbeat.then_some(now);
             self.lanes.pending_report = Some(report.clone());
-            out.push(Action::Tell { report: Report { sent: leads.and(Some(now)), ..report }, seen, record });
+            out.push(Action::PublishReport { report: Report { sent: leads.and(Some(now)), ..report }, seen, record });
         }
     }
 
@@ -51,7 +51,7 @@ impl Node {
     fn report(&self, view: &EtcdFacts) -> Option<(Report, Option<u64>)> {
         let up = match &self.local()?.server {
             // The previous report is the evidence for an agent that restarts now.
-            Server::Up(_) if self.breach().is_some() => return None,
+            Server::Up(_) if self.guarantee_violation().is_some() => return None,
             Server::Up(up) => up,
             // A stopped server acknowledges nothing, and restarts with acknowledgements off.
             Server::Stopped => {
@@ -61,7 +61,7 @@ impl Node {
                 ));
             }
             // An unresponsive server may resume in its previous state, so the previous report stays.
-            Server::Silent => return None,
+            Server::Unresponsive => return None,
         };
         let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == up.instance);
         let required = self.should_acknowledge(up, view);
@@ -78,7 +78,7 @@ impl Node {
         Some((report, guard))
     }
 
-    fn base_report(up: &Up, semi: bool) -> Report {
+    fn base_report(up: &ServerStatus, semi: bool) -> Report {
         let source = up.source.as_ref();
         Report {
             instance: up.instance.clone(),
@@ -95,17 +95,17 @@ impl Node {
     }
 
     /// Whether the primary asks this host to acknowledge.
-    fn should_acknowledge(&self, up: &Up, view: &EtcdFacts) -> bool {
-        let Some(record) = view.known() else { return false };
+    fn should_acknowledge(&self, up: &ServerStatus, view: &EtcdFacts) -> bool {
+        let Some(record) = view.current_record() else { return false };
         let owner = view.leader.as_ref().filter(|l| l.epoch == record.epoch && l.host != self.me());
         let follows = owner.is_some_and(|l| up.source.as_ref().is_some_and(|s| s.host == l.host && s.io && s.sql));
         follows && matches!(self.phase, Phase::Follow { .. }) && self.record_requires_acks(record, up, view)
     }
 
     /// The epoch that this host has stopped receiving for.
-    fn stopped_for(&self, up: &Up, view: &EtcdFacts) -> Option<u64> {
+    fn stopped_for(&self, up: &ServerStatus, view: &EtcdFacts) -> Option<u64> {
         let leader = view.leader.as_ref()?;
-        let promoted = view.known().is_some_and(|r| r.epoch != leader.epoch && r.primary.host != leader.host);
+        let promoted = view.current_record().is_some_and(|r| r.epoch != leader.epoch && r.primary.host != leader.host);
         let stopped = up.source.as_ref().is_none_or(|s| !s.io) && !matches!(self.lanes.task, Some(Task::StartIo));
         (promoted && stopped && leader.host != self.me()).then_some(leader.epoch)
     }
@@ -113,7 +113,7 @@ impl Node {
     /// Whether another host is waiting for this host's positions.
     pub(super) fn is_position_awaited(&self, view: &EtcdFacts) -> bool {
         let me = Some(self.me());
-        let Some(record) = view.known() else { return false };
+        let Some(record) = view.current_record() else { return false };
         let promotion = view.leader.as_ref().is_some_and(|l| l.epoch != record.epoch);
         record.handover.as_deref() == me || record.wanted.as_deref() == me || promotion
     }

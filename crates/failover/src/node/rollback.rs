@@ -10,7 +10,7 @@ impl Node {
     /// If this host is a rolled-back primary: the best replica that has transactions which this host has lost.
     pub fn rolled_back_behind(&self) -> Option<&str> {
         let (view, up) = (self.view()?, self.up()?);
-        let record = view.known().filter(|record| record.primary.host == self.me() && !up.writable)?;
+        let record = view.current_record().filter(|record| record.primary.host == self.me() && !up.writable)?;
         if record.log_broken_at.or(self.log_broken_at).is_some() {
             // Only its log went back. Its tables are the best copy.
             return None;
@@ -27,7 +27,8 @@ impl Node {
     /// The value of [`crate::Report::watermark`] for this host.
     pub(super) fn watermark(&self, view: &EtcdFacts) -> Position {
         let lineage = self.lineage();
-        let primary = view.known().filter(|record| Some(record.lineage) == lineage).map(|record| &record.primary.host);
+        let primary =
+            view.current_record().filter(|record| Some(record.lineage) == lineage).map(|record| &record.primary.host);
         let source = self.up().and_then(|up| up.source.as_ref());
         match source.filter(|s| Some(&s.host) == primary && s.io && !s.diverged && !s.received.is_empty()) {
             Some(source) => source.received.clone(),

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::flapping::{LONG_STALL, MAX_LOSSES};
 use super::{LeaderState, Node, Observed, Phase, Switchover};
-use crate::{Action, EtcdFacts, OnReplicaLoss, Record, Server, Task, Up};
+use crate::{Action, EtcdFacts, OnReplicaLoss, Record, Server, ServerStatus, Task};
 
 /// A switchover is aborted this long after the client port was closed.
 const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(3);
@@ -17,14 +17,14 @@ const PREPARE_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl Node {
     pub(super) fn serve(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
-        if self.breach().is_some() {
+        if self.guarantee_violation().is_some() {
             return self.clear_sync_replicas(record, out);
         }
         self.apply_pause(now, record, view, out);
         self.update_admitted_replicas(record, view, out);
         let up = match self.local().map(|s| s.server.clone()) {
             Some(Server::Up(up)) => up,
-            Some(Server::Silent) => {
+            Some(Server::Unresponsive) => {
                 if self.primary_is_hung(now, self.unresponsive_since.unwrap_or(now)) {
                     self.fence("server-silent", true, out);
                 }
@@ -51,7 +51,7 @@ impl Node {
     }
 
     /// Tracks since when commits have been blocked, and why.
-    fn track_stalls(&mut self, now: Duration, record: &Record, up: &Up) {
+    fn track_stalls(&mut self, now: Duration, record: &Record, up: &ServerStatus) {
         let Phase::Lead(lead) = &mut self.phase else { return };
         let (before, observed) = (lead.stalled, self.local.as_ref().map_or(now, |at| at.as_of));
         lead.stalled = match lead.stalled {
@@ -90,12 +90,19 @@ impl Node {
             if let Phase::Lead(lead) = &mut self.phase {
                 lead.catch_up_target = None;
             }
-            out.push(Action::Admit(hosts));
+            out.push(Action::AdmitReplicas(hosts));
         }
     }
 
     /// Makes the server writable, and opens the client port until the lease's deadline.
-    fn accept_writes(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
+    fn accept_writes(
+        &mut self,
+        now: Duration,
+        record: &Record,
+        up: &ServerStatus,
+        view: &EtcdFacts,
+        out: &mut Vec<Action>,
+    ) {
         let needs_semi = self.needs_semi(now, record, up, view);
         if needs_semi && !up.semi_primary {
             self.start_task(Task::SemiPrimary(true), out);
@@ -130,7 +137,7 @@ impl Node {
             if self.lanes.task.is_none() && !lead.lease.opened {
                 lead.lease.opened = true;
                 // Persisted before the task runs, because a restarted agent must know.
-                out.push(Action::Keep(Some(lead.lease)));
+                out.push(Action::PersistLease(Some(lead.lease)));
             }
             self.start_task(Task::Writable { until }, out);
             return;
@@ -144,7 +151,7 @@ impl Node {
         let until = lead.lease.gate_deadline();
         if self.client_port.open_until.replace(until) != Some(until) {
             self.client_port.may_hold_vip = true;
-            out.push(Action::Open { until });
+            out.push(Action::OpenGate { until });
         }
     }
 
@@ -164,7 +171,7 @@ impl Node {
             lead.waits = why;
         }
         if self.client_port.open_until.take().is_some() {
-            out.push(Action::Shut);
+            out.push(Action::CloseGate);
         }
     }
 
@@ -191,7 +198,7 @@ impl Node {
         &mut self,
         now: Duration,
         record: &Record,
-        up: &Up,
+        up: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> bool {
@@ -239,7 +246,7 @@ impl Node {
                 return false;
             }
             switchover.gate_closed_at = Some(now);
-            out.push(Action::Shut);
+            out.push(Action::CloseGate);
             self.client_port.open_until = None;
             self.start_task(Task::Quiesce, out);
             return true;
@@ -251,7 +258,7 @@ impl Node {
         // The probe must have started after the last write completed.
         let settled = self.local.as_ref().is_some_and(|at| at.as_of >= quiesced_at) && !up.writable && up.waiting == 0;
         if settled && report.received.covers(&up.written) && self.etcd_idle() && self.server_idle() {
-            out.push(Action::Withdraw);
+            out.push(Action::ReleaseVip);
             self.client_port.may_hold_vip = false;
             self.release(now, epoch, out);
             self.no_claim_before = now + self.settings.timing.courtesy;
@@ -260,7 +267,7 @@ impl Node {
     }
 
     /// Whether commits must wait for an acknowledgement.
-    fn needs_semi(&self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> bool {
+    fn needs_semi(&self, now: Duration, record: &Record, up: &ServerStatus, view: &EtcdFacts) -> bool {
         if !record.sync.is_empty() || self.settings.on_replica_loss == OnReplicaLoss::Block {
             return true;
         }

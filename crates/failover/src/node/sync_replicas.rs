@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use super::flapping::MAX_LOSSES;
 use super::{LagWindow, LeaderState, LostReplica, Node, Observed, Phase};
-use crate::{Action, Amendment, EtcdFacts, Member, OnReplicaLoss, Position, Record, Report, Task, Up};
+use crate::{Action, EtcdFacts, Member, OnReplicaLoss, Position, Record, RecordUpdate, Report, ServerStatus, Task};
 
 /// The delay after a failed attempt to add a synchronous replica.
 const ADD_RETRY_INTERVAL: Duration = Duration::from_secs(4);
@@ -28,7 +28,7 @@ impl Node {
         &mut self,
         now: Duration,
         record: &Record,
-        up: &Up,
+        up: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) {
@@ -46,13 +46,13 @@ impl Node {
         let epoch = lease.epoch;
         if let Some(Change { record, unchanged }) = change {
             self.send_record_update(
-                Amendment { record, seen: view.record_revision(), epoch: Some(epoch), unchanged },
+                RecordUpdate { record, expected_revision: view.record_revision(), epoch: Some(epoch), unchanged },
                 out,
             );
         }
     }
 
-    fn track_positions(&mut self, now: Duration, up: &Up) {
+    fn track_positions(&mut self, now: Duration, up: &ServerStatus) {
         let Phase::Lead(lead) = &mut self.phase else { return };
         // Also while another replica is synchronous, or the lost one could never replace it.
         let needs_target = |lost: &&mut LostReplica| {
@@ -79,7 +79,7 @@ impl Node {
         &mut self,
         now: Duration,
         record: &Record,
-        up: &Up,
+        up: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) {
@@ -87,7 +87,7 @@ impl Node {
         let acknowledges = |r: &&Report| r.instance == one.instance && r.semi && r.io;
         let report = view.report(&one.host).filter(acknowledges).filter(|r| r.received.covers(&up.written));
         if let Some(report) = report
-            && self.in_vain(now) >= self.settings.timing.patience / 2
+            && self.commit_wait(now) >= self.settings.timing.patience / 2
         {
             // Repeated after each probe, for the commits queued behind. If that does not help, the replica counts as
             // lost.
@@ -96,7 +96,13 @@ impl Node {
     }
 
     /// The next change while the record has no synchronous replica.
-    fn add_first_replica(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
+    fn add_first_replica(
+        &mut self,
+        now: Duration,
+        record: &Record,
+        up: &ServerStatus,
+        view: &EtcdFacts,
+    ) -> Option<Change> {
         let candidate = self.candidate(now, record, view);
         let Phase::Lead(lead) = &mut self.phase else { return None };
         lead.requested_replica = record.wanted.clone().map(|wanted| match lead.requested_replica.take() {
@@ -148,7 +154,14 @@ impl Node {
     }
 
     /// Whether a replica has all writes up to a time when only it and the replicas in the record could acknowledge.
-    fn has_all_writes(&mut self, member: &Member, record: &Record, report: &Report, up: &Up, view: &EtcdFacts) -> bool {
+    fn has_all_writes(
+        &mut self,
+        member: &Member,
+        record: &Record,
+        report: &Report,
+        up: &ServerStatus,
+        view: &EtcdFacts,
+    ) -> bool {
         let closed = match &self.admitted {
             Some(at) if at.value == self.allowed_replicas(record, view) => at.as_of,
             _ => return false,
@@ -186,7 +199,7 @@ impl Node {
         now: Duration,
         record: &Record,
         one: &Member,
-        up: &Up,
+        up: &ServerStatus,
         view: &EtcdFacts,
     ) -> Option<Change> {
         let wanted = self.candidate(now, record, view).filter(|c| *c != one.host);
@@ -224,7 +237,13 @@ impl Node {
     }
 
     /// The next change with two synchronous replicas. The wanted one stays.
-    fn finish_replacement(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
+    fn finish_replacement(
+        &mut self,
+        now: Duration,
+        record: &Record,
+        up: &ServerStatus,
+        view: &EtcdFacts,
+    ) -> Option<Change> {
         let stays = record.sync.iter().find(|m| record.wanted.as_ref() == Some(&m.host)).cloned();
         let Some(stays) = stays else { return Some(Record { sync: vec![], wanted: None, ..record.clone() }.into()) };
         if self.is_lost(&stays, up, view) {
@@ -257,7 +276,7 @@ impl Node {
     /// Whether a synchronous replica is lost: it is a new instance, or it does not acknowledge. The wait is measured
     /// only up to the last answered etcd read. A primary that receives no packets also loses its replica, and its
     /// update could succeed without a reply, which would remove the only failover candidate.
-    fn is_lost(&self, member: &Member, up: &Up, view: &EtcdFacts) -> bool {
+    fn is_lost(&self, member: &Member, up: &ServerStatus, view: &EtcdFacts) -> bool {
         let Phase::Lead(lead) = &self.phase else { return false };
         let Some(Observed { as_of, .. }) = self.view else { return false };
         // A server that froze while a commit waited must not remove the replica that could replace it.
@@ -266,7 +285,7 @@ impl Node {
         view.report(&member.host).is_none_or(|r| r.instance != member.instance)
             || (up.semi_primary && lead.stalled.is_some_and(|(since, _)| over(since)))
             || lead.no_replica_since.is_some_and(over)
-            || self.obstacle().is_some()
+            || self.sync_blocker().is_some()
     }
 
     /// Whether a host's agent has stopped reporting. Its server still acknowledges, but no agent could promote it.
@@ -282,7 +301,7 @@ impl Node {
     /// suitable host.
     fn candidate(&self, now: Duration, record: &Record, view: &EtcdFacts) -> Option<String> {
         let Phase::Lead(lead) = &self.phase else { return None };
-        if now < lead.no_adding_before || self.obstacle().is_some() {
+        if now < lead.no_adding_before || self.sync_blocker().is_some() {
             return None;
         }
         // The report of a frozen or isolated host does not change, so a lost replica must show progress.

@@ -69,7 +69,7 @@ impl Node {
 
     /// The revision of the heartbeat that this host challenges. Only a host that could be promoted does so.
     pub(super) fn challenge(&self, now: Duration, view: &EtcdFacts) -> Option<u64> {
-        let (heartbeat, record, leader) = (self.heartbeat?, view.known()?, view.leader.as_ref()?);
+        let (heartbeat, record, leader) = (self.heartbeat?, view.current_record()?, view.leader.as_ref()?);
         let follows = matches!(self.phase, Phase::Follow { .. }) && leader.host != self.me();
         let eligible = follows
             && leader.epoch == record.epoch

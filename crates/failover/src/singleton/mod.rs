@@ -15,7 +15,7 @@ use wire::singleton::ReplicaSet;
 pub use records::{Holder, Key, Records, Runs};
 
 /// The TTL of the lease in etcd.
-pub const LEASE: Duration = Duration::from_secs(8);
+pub const LEASE_TTL: Duration = Duration::from_secs(8);
 /// How long the holder relies on the lease, from when it sent the request.
 const LEASE_VALIDITY: Duration = Duration::from_secs(6);
 /// How long a server may fail its check, or its host lack storage. Longer than writes pause after the loss of a brick.
@@ -44,12 +44,12 @@ pub struct Term {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Server {
     /// No process, and no start under way.
-    Gone,
+    Stopped,
     /// Its start is under way.
-    Starts,
+    Starting,
     /// It is stopping, or fails its check.
-    Unwell,
-    Works,
+    Unhealthy,
+    Healthy,
 }
 
 /// Why the lease controller's own unit is stopping.
@@ -62,7 +62,7 @@ pub enum ControllerStop {
 
 /// The observations of one probe round.
 #[derive(Clone, Copy, Debug)]
-pub struct KeeperFacts<'a> {
+pub struct ControllerFacts<'a> {
     pub now: Duration,
     /// `None`: etcd did not answer.
     pub records: Option<&'a Records>,
@@ -82,12 +82,12 @@ pub enum Order {
     Claim,
     Start,
     /// Put [`Key::Serves`].
-    Tell,
+    PublishServing,
     Stop,
     Kill,
     /// Remove this host's keys, if they are unchanged since they were read.
     Release,
-    End,
+    Exit,
 }
 
 /// The status that a lease controller reports for its host.
@@ -125,7 +125,7 @@ enum Phase {
 
 /// The state machine of one host's lease controller.
 #[derive(Clone, Debug)]
-pub struct Keeper {
+pub struct LeaseController {
     host: String,
     /// How long its server may take to stop.
     stop_timeout: Duration,
@@ -143,7 +143,7 @@ pub struct Keeper {
     activity: Activity,
 }
 
-impl Keeper {
+impl LeaseController {
     /// `term`: the lease that the previous controller held during this boot.
     pub fn new(host: &str, stop_timeout: Duration, term: Option<Term>, now: Duration) -> Self {
         Self {
@@ -188,8 +188,8 @@ impl Keeper {
         }
     }
 
-    pub fn step(&mut self, facts: KeeperFacts<'_>) -> Option<Order> {
-        let KeeperFacts { now, records, .. } = facts;
+    pub fn step(&mut self, facts: ControllerFacts<'_>) -> Option<Order> {
+        let ControllerFacts { now, records, .. } = facts;
         if let Some(records) = records {
             self.etcd_seen_at = now;
             self.holder_seen_at = if records.holder.is_some() { now } else { self.holder_seen_at };
@@ -214,30 +214,32 @@ impl Keeper {
     }
 
     /// The next phase and order. The phase is `None` if the lease is released.
-    fn step_as_holder(&mut self, phase: Phase, facts: KeeperFacts<'_>) -> (Option<Phase>, Option<Order>) {
-        let KeeperFacts { now, server, .. } = facts;
-        if facts.storage && (phase != Phase::Serving || server == Server::Works) {
+    fn step_as_holder(&mut self, phase: Phase, facts: ControllerFacts<'_>) -> (Option<Phase>, Option<Order>) {
+        let ControllerFacts { now, server, .. } = facts;
+        if facts.storage && (phase != Phase::Serving || server == Server::Healthy) {
             self.healthy_at = now;
         }
         let failed = now.saturating_sub(self.healthy_at) >= UNHEALTHY_TIMEOUT;
         let leaves = facts.ending.is_some() || facts.isolated || (facts.maintenance && !self.last_resort);
-        let fenced = facts.records.is_some_and(|records| records.awaited(facts.sets).is_empty());
+        let fenced = facts.records.is_some_and(|records| records.awaited_bricks(facts.sets).is_empty());
         match (phase, server) {
-            (Phase::Stopping { .. }, Server::Gone) if facts.ending == Some(ControllerStop::Restart) => {
-                (Some(phase), Some(Order::End))
+            (Phase::Stopping { .. }, Server::Stopped) if facts.ending == Some(ControllerStop::Restart) => {
+                (Some(phase), Some(Order::Exit))
             }
-            (Phase::Stopping { failed, .. }, Server::Gone) => self.release_lease(now, failed),
+            (Phase::Stopping { failed, .. }, Server::Stopped) => self.release_lease(now, failed),
             (Phase::Stopping { since, .. }, _) => {
                 (Some(phase), (now >= since + self.stop_timeout).then_some(Order::Kill))
             }
-            (Phase::Fencing, Server::Starts | Server::Unwell | Server::Works) => (Some(phase), Some(Order::Kill)),
+            (Phase::Fencing, Server::Starting | Server::Unhealthy | Server::Healthy) => {
+                (Some(phase), Some(Order::Kill))
+            }
             _ if failed || leaves => (Some(Phase::Stopping { since: now, failed }), Some(Order::Stop)),
             (Phase::Fencing, _) if fenced && facts.storage => (Some(Phase::Starting), Some(Order::Start)),
-            (Phase::Fencing, _) | (Phase::Starting, Server::Starts) => (Some(phase), None),
-            (_, Server::Gone) => self.release_lease(now, true),
+            (Phase::Fencing, _) | (Phase::Starting, Server::Starting) => (Some(phase), None),
+            (_, Server::Stopped) => self.release_lease(now, true),
             (Phase::Starting | Phase::Serving, _) => {
                 let unannounced = facts.records.is_some_and(|records| !records.serves);
-                (Some(Phase::Serving), unannounced.then_some(Order::Tell))
+                (Some(Phase::Serving), unannounced.then_some(Order::PublishServing))
             }
         }
     }
@@ -251,8 +253,8 @@ impl Keeper {
         (None, Some(Order::Release))
     }
 
-    fn step_as_standby(&mut self, facts: KeeperFacts<'_>) -> Option<Order> {
-        if facts.server != Server::Gone {
+    fn step_as_standby(&mut self, facts: ControllerFacts<'_>) -> Option<Order> {
+        if facts.server != Server::Stopped {
             return Some(Order::Kill);
         }
         let named = |records: &Records| records.runs.contains_key(&self.host) || records.is_held_by(&self.host);
@@ -260,7 +262,7 @@ impl Keeper {
             return Some(Order::Release);
         }
         if facts.ending.is_some() {
-            return (facts.records.is_some() || facts.now >= self.etcd_seen_at + ETCD_TIMEOUT).then_some(Order::End);
+            return (facts.records.is_some() || facts.now >= self.etcd_seen_at + ETCD_TIMEOUT).then_some(Order::Exit);
         }
         let free = facts.records.is_some_and(|records| records.holder.is_none());
         let turn = facts.now >= self.backoff_until
@@ -271,11 +273,11 @@ impl Keeper {
         })
     }
 
-    fn current_activity(&self, KeeperFacts { now, records, sets, .. }: KeeperFacts<'_>) -> Activity {
+    fn current_activity(&self, ControllerFacts { now, records, sets, .. }: ControllerFacts<'_>) -> Activity {
         match (self.term.map(|(_, phase)| phase), records) {
             (Some(Phase::Serving), _) => Activity::Serves,
-            (Some(Phase::Fencing), Some(records)) if !records.awaited(sets).is_empty() => {
-                Activity::Fencing(records.awaited(sets))
+            (Some(Phase::Fencing), Some(records)) if !records.awaited_bricks(sets).is_empty() => {
+                Activity::Fencing(records.awaited_bricks(sets))
             }
             (Some(_), _) => Activity::Changes,
             (None, _) if now < self.backoff_until => Activity::Rests,

@@ -20,7 +20,7 @@ pub enum Key<'a> {
 }
 
 impl Key<'_> {
-    pub fn of(self, service: &str) -> String {
+    pub fn path(self, service: &str) -> String {
         match self {
             Self::Lease => format!("{PREFIX}{service}/lease"),
             Self::Serves => format!("{PREFIX}{service}/serves"),
@@ -86,16 +86,16 @@ impl Records {
     }
 
     /// Whether the holder still needs this brick to confirm the fencing.
-    pub fn lacks(&self, brick: &str) -> bool {
+    pub fn awaits_confirmation(&self, brick: &str) -> bool {
         let since = self.holder.as_ref().filter(|_| self.to_fence().next().is_some()).map(|holder| holder.revision);
         since.is_some_and(|since| self.fenced.get(brick).is_none_or(|applied| *applied < since))
     }
 
     /// The unconfirmed bricks of the replica sets in which they could form a write quorum. If there are none, the
     /// holder may start.
-    pub fn awaited(&self, sets: &[ReplicaSet]) -> Vec<String> {
+    pub fn awaited_bricks(&self, sets: &[ReplicaSet]) -> Vec<String> {
         let open = |set: &ReplicaSet| {
-            let lacking: Vec<_> = set.bricks.iter().filter(|brick| self.lacks(brick)).cloned().collect();
+            let lacking: Vec<_> = set.bricks.iter().filter(|brick| self.awaits_confirmation(brick)).cloned().collect();
             if lacking.len() < set.quorum { vec![] } else { lacking }
         };
         sets.iter().flat_map(open).collect()

@@ -1,6 +1,6 @@
 //! Hosts whose data is stale or has diverged neither serve nor replace the data of other hosts.
 
-use failover::{OnReplicaLoss, Order, Timing};
+use failover::{OnReplicaLoss, OperatorCommand, Timing};
 
 use crate::simulation::{Simulation, bootstrapped, format_failure};
 use crate::world::check::Ledger;
@@ -37,7 +37,7 @@ fn a_rolled_back_primary_waits_for_the_operator() {
         assert_eq!(simulation.world.hosts[0].agent.node.rolled_back_behind(), Some("b"));
         assert_eq!(simulation.world.hosts[1].disk.log, newer);
 
-        assert_eq!(run(&mut simulation, &[Fault::Order(forced, Order::Force)]), Some(forced));
+        assert_eq!(run(&mut simulation, &[Fault::Order(forced, OperatorCommand::Force)]), Some(forced));
         assert!(simulation.world.hosts.iter().all(|host| host.disk.log.starts_with(&newer) == (forced == 1)));
     }
 }
@@ -47,7 +47,7 @@ fn a_replica_whose_rows_differ_is_not_read_promoted_or_overwritten() {
     for (hosts, successor) in [(2, None), (3, Some(2))] {
         let mut simulation = cluster(hosts);
         simulation.world.hosts[1].process.as_mut().unwrap().rows_differ = true;
-        let switchover = Fault::Order(0, Order::Switchover { to: None });
+        let switchover = Fault::Order(0, OperatorCommand::Switchover { to: None });
         run(&mut simulation, &[]);
         assert!(!simulation.world.open(1));
         assert_eq!(run(&mut simulation, &[switchover]), successor.or(Some(0)));

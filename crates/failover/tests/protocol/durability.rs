@@ -1,6 +1,6 @@
 //! `durability` decides the outcome of one failure only: the synchronous replica loses power, and the primary never returns.
 
-use failover::{OnReplicaLoss, Order, Timing};
+use failover::{OnReplicaLoss, OperatorCommand, Timing};
 
 use crate::simulation::{Simulation, bootstrapped, explain_failure, format_failure, run, seeded, seeds, setups};
 use crate::world::fault::Fault::{self, KillServer, Lock, PowerOff, PowerOn};
@@ -35,7 +35,7 @@ fn outcome(settings: &[Durability], faults: &[Fault]) -> (bool, bool) {
     let forced = primary(&simulation.world).is_none();
     if forced {
         simulation.world.ledger.forcing = true;
-        simulation.world.inject(&Fault::Order(REPLICA, Order::Force), 0);
+        simulation.world.inject(&Fault::Order(REPLICA, OperatorCommand::Force), 0);
         advance(&mut simulation, 30_000);
     }
     let log = &simulation.world.hosts[primary(&simulation.world).unwrap()].disk.log;

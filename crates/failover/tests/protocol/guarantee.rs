@@ -1,6 +1,6 @@
 //! A failed or reset binary log, and changed settings.
 
-use failover::{OnReplicaLoss, Order};
+use failover::{OnReplicaLoss, OperatorCommand};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
@@ -95,7 +95,8 @@ fn every_broken_rule_of_the_guarantee_is_caught() {
     let returns = (&[PowerOn(2), PowerOff(1)][..], 20_000);
     assert_caught(Mutation::IgnoresResetLog, "I2", &[reset, returns]);
     // After further promotions, the record no longer shows that the replica's lineage was cut short.
-    let [away, back] = [(0, 1), (1, 0)].map(|(from, to)| [Order(from, Order::Switchover { to: Some(name(to)) })]);
+    let [away, back] =
+        [(0, 1), (1, 0)].map(|(from, to)| [Order(from, OperatorCommand::Switchover { to: Some(name(to)) })]);
     let fails = (&[OutOfSpace(0, true), FailLog(0)][..], 3000);
     let repaired = (&[PowerOff(2), OutOfSpace(0, false)][..], 20_000);
     assert_caught(Mutation::ReusesPositions, "I2", &[fails, repaired, (&away, 10_000), (&back, 10_000), returns]);

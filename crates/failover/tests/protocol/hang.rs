@@ -125,7 +125,7 @@ fn a_switchover_to_a_replica_without_space_leaves_the_synchronous_one_alone() {
     for mut cluster in clusters(DEFAULT) {
         cluster.stage(&[OutOfSpace(2, true)], 3000);
         let before = cluster.world.record().clone();
-        assert!(cluster.stage(&[Order(0, failover::Order::Switchover { to: Some("c".into()) })], 20_000));
+        assert!(cluster.stage(&[Order(0, failover::OperatorCommand::Switchover { to: Some("c".into()) })], 20_000));
         assert_eq!(*cluster.world.record(), before);
     }
 }

@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use failover::{
-    Action, BinaryLog, EtcdFacts, Event, LocalState, Member, Node, OnReplicaLoss, Position, Role, Server, Stored, Task,
-    Timing, Up,
+    Action, BinaryLog, EtcdFacts, Event, LocalState, Member, Node, OnReplicaLoss, Position, Role, Server, ServerStatus,
+    Task, Timing, WriteOutcome,
 };
 use rand::SeedableRng;
 use rand::rngs::StdRng;
@@ -96,7 +96,7 @@ pub enum Mutation {
 pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, event: &mut Event) {
     let promoting = node.view().is_some_and(|v| {
         let epoch = v.leader.as_ref().filter(|l| l.host == me).map(|l| l.epoch);
-        epoch.is_some_and(|epoch| v.known().is_some_and(|r| r.epoch != epoch))
+        epoch.is_some_and(|epoch| v.current_record().is_some_and(|r| r.epoch != epoch))
     });
     match (broken, event) {
         (Mutation::KeepsReceiving, Event::ServerFacts { local, .. }) if promoting => {
@@ -126,7 +126,7 @@ pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, even
             }
         }
         (Mutation::AnyHostLeads, Event::EtcdFacts { view, .. }) => {
-            let owned = view.known().zip(view.leader.as_ref()).is_some_and(|(r, l)| r.epoch == l.epoch);
+            let owned = view.current_record().zip(view.leader.as_ref()).is_some_and(|(r, l)| r.epoch == l.epoch);
             if let (Some((record, _)), Some(local)) = (&mut view.record, node.local())
                 && let Server::Up(up) = &local.server
                 && record.primary.host != me
@@ -136,7 +136,7 @@ pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, even
             }
         }
         (Mutation::ConfirmsEarly, Event::EtcdFacts { view, .. }) => {
-            let sync = view.known().map(|record| record.sync.clone()).unwrap_or_default();
+            let sync = view.current_record().map(|record| record.sync.clone()).unwrap_or_default();
             for member in sync.iter().filter(|m| m.host != me && !promoting) {
                 if let Some((report, _)) = view.reports.get_mut(&member.host) {
                     report.received = Position::at(1, 1_000_000);
@@ -145,7 +145,7 @@ pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, even
         }
         (Mutation::TrustsStaleView, event @ Event::Tick) => {
             if let Some(view) = node.view().cloned() {
-                *event = Event::EtcdFacts { view, asked: now };
+                *event = Event::EtcdFacts { view, as_of: now };
             }
         }
         (Mutation::AddsEarly, Event::EtcdFacts { view, .. }) => {
@@ -155,7 +155,9 @@ pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, even
                 }
             }
         }
-        (Mutation::CountsUnconfirmedHeartbeat, Event::Told(stored @ Stored::Unknown)) => *stored = Stored::Done(0),
+        (Mutation::CountsUnconfirmedHeartbeat, Event::ReportPublished(stored @ WriteOutcome::Unknown)) => {
+            *stored = WriteOutcome::Done(0)
+        }
         (Mutation::CountsMissingPeers, Event::PeersAnswered { confirmed, .. }) => {
             if let Some(valid_for) = confirmed.values().next().copied() {
                 confirmed.extend((0..3).map(|host| (name(host), valid_for)));
@@ -168,12 +170,12 @@ pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, even
         (_, Event::ServerFacts { local: LocalState { server: Server::Up(up), .. }, .. }) => {
             misreads_server(broken, node, up)
         }
-        (_, Event::EtcdFacts { view, asked }) => misreads_takeover(broken, me, view, asked),
+        (_, Event::EtcdFacts { view, as_of }) => misreads_takeover(broken, me, view, as_of),
         _ => {}
     }
 }
 
-fn misreads_server(broken: Mutation, node: &Node, up: &mut Up) {
+fn misreads_server(broken: Mutation, node: &Node, up: &mut ServerStatus) {
     let Some(LocalState { server: Server::Up(before), .. }) = node.local() else { return };
     match broken {
         Mutation::IgnoresFailedLog => up.log = BinaryLog::Complete,
@@ -186,15 +188,15 @@ fn misreads_server(broken: Mutation, node: &Node, up: &mut Up) {
     }
 }
 
-fn misreads_takeover(broken: Mutation, me: &str, view: &mut EtcdFacts, asked: &mut Duration) {
+fn misreads_takeover(broken: Mutation, me: &str, view: &mut EtcdFacts, as_of: &mut Duration) {
     let Some(leader) = view.leader.clone() else { return };
     let heartbeat = view.report_revision(&leader.host);
     match (broken, leader.host == me) {
         (Mutation::IgnoresChallenge, true) => {
             view.reports.values_mut().for_each(|(report, _)| report.challenges = None)
         }
-        (Mutation::OvervaluesReads, true) => *asked += 2 * Timing::SAFE.renew,
-        (Mutation::ChallengesLate, false) => *asked += Duration::from_secs(3600),
+        (Mutation::OvervaluesReads, true) => *as_of += 2 * Timing::SAFE.renew,
+        (Mutation::ChallengesLate, false) => *as_of += Duration::from_secs(3600),
         (Mutation::DeposesUnannounced, false) => {
             view.reports.entry(me.to_owned()).and_modify(|(report, _)| report.challenges = Some(heartbeat));
         }
@@ -203,7 +205,7 @@ fn misreads_takeover(broken: Mutation, me: &str, view: &mut EtcdFacts, asked: &m
         }
         (Mutation::DeposesLegacyPrimary, false) => {
             view.reports.entry(leader.host).and_modify(|(report, _)| {
-                (report.leads, report.sent) = (Some(Timing::SAFE.terms(leader.epoch)), Some(*asked))
+                (report.leads, report.sent) = (Some(Timing::SAFE.terms(leader.epoch)), Some(*as_of))
             });
         }
         (Mutation::IgnoresPublishedTerms, false) => {
@@ -219,31 +221,34 @@ fn misreads_takeover(broken: Mutation, me: &str, view: &mut EtcdFacts, asked: &m
 pub fn mutate_actions(broken: Mutation, node: &Node, actions: &mut Vec<Action>) {
     let later = Duration::from_secs(3600);
     let mut sooner = None;
-    let is_first_primary = node.view().and_then(EtcdFacts::known).is_some_and(|record| record.primary.host == name(0));
+    let is_first_primary =
+        node.view().and_then(EtcdFacts::current_record).is_some_and(|record| record.primary.host == name(0));
     for action in actions.iter_mut() {
         match (broken, action) {
-            (Mutation::GateOutlivesLease, Action::Open { until } | Action::Serve(Task::Writable { until })) => {
+            (Mutation::GateOutlivesLease, Action::OpenGate { until } | Action::RunTask(Task::Writable { until })) => {
                 *until += later
             }
-            (Mutation::ReusesPositions, Action::Serve(Task::RestartLog { after })) => *after -= 1_000_000,
-            (Mutation::StaysPinned, action @ Action::Open { .. }) if is_first_primary && !node.is_pinned() => {
-                *action = Action::Withdraw
+            (Mutation::ReusesPositions, Action::RunTask(Task::RestartLog { after })) => *after -= 1_000_000,
+            (Mutation::StaysPinned, action @ Action::OpenGate { .. }) if is_first_primary && !node.is_pinned() => {
+                *action = Action::ReleaseVip
             }
-            (Mutation::StartsAsPrimary, Action::Serve(Task::Start(role))) => *role = Role::Primary,
-            (Mutation::DegradesFirst, Action::Amend(amendment)) => {
-                let named = node.view().and_then(|v| v.known()).is_some_and(|r| !r.sync.is_empty());
+            (Mutation::StartsAsPrimary, Action::RunTask(Task::Start(role))) => *role = Role::Primary,
+            (Mutation::DegradesFirst, Action::UpdateRecord(amendment)) => {
+                let named = node.view().and_then(|v| v.current_record()).is_some_and(|r| !r.sync.is_empty());
                 if named && amendment.record.sync.is_empty() && amendment.epoch.is_some() {
-                    sooner = Some(Action::Serve(Task::SemiPrimary(false)));
+                    sooner = Some(Action::RunTask(Task::SemiPrimary(false)));
                 }
             }
-            (Mutation::AcknowledgesUnannounced, Action::Serve(task @ Task::StartIo)) => *task = Task::SemiReplica(true),
-            (Mutation::AcknowledgesUnannounced, Action::Serve(Task::Follow(_))) => {
-                sooner = Some(Action::Serve(Task::SemiReplica(true)));
+            (Mutation::AcknowledgesUnannounced, Action::RunTask(task @ Task::StartIo)) => {
+                *task = Task::SemiReplica(true)
             }
-            (Mutation::AcknowledgesUnannounced, Action::Tell { report, .. }) => report.semi = false,
-            (Mutation::DeposesUnannounced, Action::Tell { report, .. }) => report.challenges = None,
+            (Mutation::AcknowledgesUnannounced, Action::RunTask(Task::Follow(_))) => {
+                sooner = Some(Action::RunTask(Task::SemiReplica(true)));
+            }
+            (Mutation::AcknowledgesUnannounced, Action::PublishReport { report, .. }) => report.semi = false,
+            (Mutation::DeposesUnannounced, Action::PublishReport { report, .. }) => report.challenges = None,
             (Mutation::DeposesUnconditionally, Action::Depose { unchanged, .. }) => unchanged.clear(),
-            (Mutation::DeposesEarly, Action::Tell { report, .. }) if report.challenges.is_some() => {
+            (Mutation::DeposesEarly, Action::PublishReport { report, .. }) if report.challenges.is_some() => {
                 let leader = node.view().and_then(|view| view.leader.as_ref());
                 sooner = leader.map(|leader| Action::Depose { epoch: leader.epoch, unchanged: [].into() });
             }

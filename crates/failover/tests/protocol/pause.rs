@@ -1,6 +1,6 @@
 //! Pausing and resuming automatic failover.
 
-use failover::Order;
+use failover::OperatorCommand;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
@@ -10,8 +10,8 @@ use crate::stages::{DEFAULT, assert_caught, clusters};
 use crate::world::fault::Fault::{self, *};
 use crate::world::ms;
 
-const PAUSE: Fault = Order(0, Order::Pause(true));
-const RESUME: Fault = Order(0, Order::Pause(false));
+const PAUSE: Fault = Order(0, OperatorCommand::Pause(true));
+const RESUME: Fault = Order(0, OperatorCommand::Pause(false));
 
 #[test]
 fn all_agents_may_stop_during_a_pause() {
@@ -48,7 +48,7 @@ fn a_forced_failover_ends_the_pause() {
         cluster.stage(&[PAUSE], 2000);
         cluster.stage(&[PowerOff(0)], 30_000);
         let acknowledged = cluster.world.ledger.writes().to_vec();
-        cluster.stage(&[Order(1, Order::Force), PowerOn(0)], 10_000);
+        cluster.stage(&[Order(1, OperatorCommand::Force), PowerOn(0)], 10_000);
         assert_eq!((cluster.settle(), cluster.world.record().paused), (1, false));
         assert!(cluster.world.ledger.writes().starts_with(&acknowledged));
     }
@@ -64,7 +64,7 @@ fn every_broken_pause_rule_is_caught() {
 fn random_faults_around_pauses_lose_nothing_and_heal() {
     let worlds: Vec<_> = setups(None).into_iter().map(bootstrapped).collect();
     for (seed, world) in seeds().step_by(4).zip(worlds.iter().cycle()) {
-        let order_all = |paused| (0..world.hosts.len()).map(move |host| Order(host, Order::Pause(paused)));
+        let order_all = |paused| (0..world.hosts.len()).map(move |host| Order(host, OperatorCommand::Pause(paused)));
         let mut rng = StdRng::seed_from_u64(seed);
         let mut plan = random_plan(world.setup, &mut rng);
         for (when, _) in plan.clone() {

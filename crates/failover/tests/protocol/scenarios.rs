@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use failover::{OnReplicaLoss, Order, StopBlocker, Timing};
+use failover::{OnReplicaLoss, OperatorCommand, StopBlocker, Timing};
 
 use crate::simulation::{Failure, Plan, Run, Simulation, bootstrapped, explain_failure, run};
 use crate::world::fault::Fault::{self, *};
@@ -31,7 +31,7 @@ fn join(one: usize, others: &[usize]) -> Vec<(u64, Fault)> {
 }
 
 fn switchover(from: usize) -> (u64, Fault) {
-    (0, Order(from, Order::Switchover { to: None }))
+    (0, Order(from, OperatorCommand::Switchover { to: None }))
 }
 
 /// In all of them the primary is 0 and the synchronous host 1.
@@ -142,7 +142,7 @@ fn scenarios(hosts: usize) -> Vec<Scenario> {
         ),
         scenario(
             "the synchronous host's server is to be restarted, and the primary dies",
-            vec![(500, Order(1, Order::Rest))],
+            vec![(500, Order(1, OperatorCommand::PrepareStop))],
             vec![(0, PowerOff(0)), (4000, PowerOn(0))],
             (0, 4000, 30),
             1,
@@ -206,7 +206,7 @@ fn scenarios(hosts: usize) -> Vec<Scenario> {
         1,
     ));
     if hosts == 3 {
-        let to_the_third = || (0, Order(0, Order::Switchover { to: Some("c".to_owned()) }));
+        let to_the_third = || (0, Order(0, OperatorCommand::Switchover { to: Some("c".to_owned()) }));
         all.extend([
             scenario(
                 "joint, and one member dies",
@@ -312,7 +312,7 @@ fn an_operator_can_force_a_host() {
         (ms(100), PowerOff(1)),
         (ms(6000), PowerOff(0)),
         (ms(6500), PowerOn(1)),
-        (ms(12_000), Order(1, Order::Force)),
+        (ms(12_000), Order(1, OperatorCommand::Force)),
         (ms(20_000), PowerOn(0)),
     ];
     match run(&world, 3, &plan, false) {
@@ -333,7 +333,7 @@ fn the_database_recovers_after_etcd_loses_the_record() {
             (ms(500), EtcdDown),
             (ms(9000), EtcdLosesData),
             (ms(9000), EtcdUp),
-            (ms(12_000), Order(1, Order::Found)),
+            (ms(12_000), Order(1, OperatorCommand::Bootstrap)),
             (ms(30_000), PowerOn(0)),
         ];
         match run(&world, seed, &plan, false) {
@@ -374,7 +374,7 @@ fn a_replica_without_its_agent_is_replaced_if_possible() {
 }
 
 fn needed(world: &World, host: usize) -> Option<StopBlocker> {
-    world.hosts[host].agent.node.needed(world.now)
+    world.hosts[host].agent.node.stop_blocker(world.now)
 }
 
 #[test]
@@ -383,13 +383,16 @@ fn the_primary_may_die_as_soon_as_a_replica_may_be_restarted() {
     for seed in 0..30 {
         let mut simulation = Simulation::new(bootstrapped(setup), seed, false);
         let all = [0, 1, 2].map(|host| needed(&simulation.world, host));
-        assert_eq!(all, [Some(StopBlocker::Leads), Some(StopBlocker::UntilRelieved), None]);
+        assert_eq!(all, [Some(StopBlocker::HoldsLease), Some(StopBlocker::AwaitsReplacement), None]);
         let mut after = |faults: Vec<Fault>, done: &dyn Fn(&World) -> bool| {
             let now = simulation.world.now;
             let plan = faults.into_iter().map(|fault| (now, fault)).collect();
             simulation.run(now + ms(15_000), &plan, done).is_ok() && done(&simulation.world)
         };
-        assert!(after(vec![Order(1, Order::Rest)], &|world| needed(world, 1).is_none()), "seed {seed}");
+        assert!(
+            after(vec![Order(1, OperatorCommand::PrepareStop)], &|world| needed(world, 1).is_none()),
+            "seed {seed}"
+        );
         assert!(after(vec![KillServer(1), PowerOff(0)], &|world| world.takes_writes(2)), "seed {seed}");
     }
 }
@@ -399,7 +402,10 @@ fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let ever_free = |faults: Vec<Fault>| {
         let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
-        faults.iter().chain([&Order(1, Order::Rest)]).for_each(|fault| simulation.world.inject(fault, 0));
+        faults
+            .iter()
+            .chain([&Order(1, OperatorCommand::PrepareStop)])
+            .for_each(|fault| simulation.world.inject(fault, 0));
         let now = simulation.world.now;
         assert!(simulation.run(now + ms(100), &vec![], |_| false).is_ok());
         assert!(simulation.run(now + ms(15_000), &vec![], |world| needed(world, 1).is_none()).is_ok());
@@ -415,8 +421,11 @@ fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
 fn a_switchover_waits_for_a_synchronous_replica() {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let world = bootstrapped(setup);
-    let plan =
-        vec![(ms(100), PowerOff(1)), (ms(6000), Order(0, Order::Switchover { to: None })), (ms(8000), PowerOn(1))];
+    let plan = vec![
+        (ms(100), PowerOff(1)),
+        (ms(6000), Order(0, OperatorCommand::Switchover { to: None })),
+        (ms(8000), PowerOn(1)),
+    ];
     match run(&world, 3, &plan, false) {
         Ok(run) => assert_eq!(run.world.store.leader.map(|l| l.host).as_deref(), Some("b")),
         Err(_) => assert_eq!(explain_failure(&world, 3, &plan), None),

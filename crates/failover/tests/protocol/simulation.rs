@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use failover::{Action, NodeState, OnReplicaLoss, Order, Timing};
+use failover::{Action, NodeState, OnReplicaLoss, OperatorCommand, Timing};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -191,7 +191,7 @@ fn trace_line(world: &World, what: &Step, delivery: Delivery) -> String {
             failover::Event::EtcdFacts { .. }
             | failover::Event::ServerFacts { .. }
             | failover::Event::Renewed { .. } => String::new(),
-            failover::Event::Told(_) => String::new(),
+            failover::Event::ReportPublished(_) => String::new(),
             event => format!("{} hears {event:?}", name(*host)),
         },
         Step::Execute { host, .. } => {
@@ -202,10 +202,10 @@ fn trace_line(world: &World, what: &Step, delivery: Delivery) -> String {
                     !matches!(
                         a,
                         Action::Renew
-                            | Action::Open { .. }
-                            | Action::Read { .. }
-                            | Action::Keep(Some(_))
-                            | Action::Tell { .. }
+                            | Action::OpenGate { .. }
+                            | Action::OpenGateReadOnly { .. }
+                            | Action::PersistLease(Some(_))
+                            | Action::PublishReport { .. }
                     )
                 })
                 .map(|a| format!("{a:?}"))
@@ -235,7 +235,7 @@ pub fn bootstrapped(setup: Setup) -> World {
 
 fn bootstrap(setup: Setup, seed: u64) -> World {
     let mut simulation = Simulation::new(World::new(Setup { broken: None, ..setup }), seed, true);
-    let plan = vec![(ms(1500), Fault::Order(0, Order::Found))];
+    let plan = vec![(ms(1500), Fault::Order(0, OperatorCommand::Bootstrap))];
     let outcome = simulation.run(ms(40_000), &plan, |world| world.settled().is_ok() && world.ledger.acked() > 3);
     let unsettled =
         simulation.world.settled().err().map(|what| simulation.failed(Violation { rule: "founding", what }));
@@ -339,7 +339,7 @@ pub fn random_plan(setup: Setup, rng: &mut StdRng) -> Plan {
                 let to = rng.random_bool(0.5).then(|| name(other));
                 // Only the lease holder acts on the order.
                 for at in 0..setup.hosts {
-                    plan.push((when, Fault::Order(at, Order::Switchover { to: to.clone() })));
+                    plan.push((when, Fault::Order(at, OperatorCommand::Switchover { to: to.clone() })));
                 }
             }
             18 => {

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use failover::{Action, Event, Node, OnReplicaLoss, Settings, Stored, Timing};
+use failover::{Action, Event, Node, OnReplicaLoss, Settings, Timing, WriteOutcome};
 
 use crate::mutants::Mutation;
 use crate::simulation::{Failure, Plan, Simulation, bootstrapped, format_failure};
@@ -26,7 +26,7 @@ pub fn legacy_step(node: &mut Node, now: Duration, mut event: Event) -> Vec<Acti
     }
     let mut actions = node.step(now, event);
     for action in &mut actions {
-        if let Action::Tell { report, .. } = action {
+        if let Action::PublishReport { report, .. } = action {
             (report.leads, report.sent) = (None, None);
         }
     }
@@ -164,7 +164,7 @@ fn a_heartbeat_that_is_confirmed_after_the_deadline_extends_nothing() {
     let world = cluster(Timing::SAFE, None, &[]);
     let mut node = world.hosts[0].agent.node.clone();
     let mut now = world.now;
-    node.step(now, Event::Told(Stored::Refused));
+    node.step(now, Event::ReportPublished(WriteOutcome::Refused));
     node.step(now, Event::NotRenewed { gone: false });
     let failover::NodeState::Primary { until, .. } = node.state() else { panic!("{:?}", node.state()) };
     // A read that shows a challenge permits a renewal, but does not extend the lease itself.
@@ -172,11 +172,11 @@ fn a_heartbeat_that_is_confirmed_after_the_deadline_extends_nothing() {
     let heartbeat = view.report_revision("a");
     view.reports.get_mut("b").unwrap().0.challenges = Some(heartbeat);
     now = until - ms(100);
-    let sent = node.step(now, Event::EtcdFacts { view, asked: now });
-    assert!(sent.contains(&Action::Renew) && sent.iter().any(|action| matches!(action, Action::Tell { .. })));
+    let sent = node.step(now, Event::EtcdFacts { view, as_of: now });
+    assert!(sent.contains(&Action::Renew) && sent.iter().any(|action| matches!(action, Action::PublishReport { .. })));
     node.step(now, Event::Renewed { sent: now });
     for (confirmed, fences) in [(until - ms(1), false), (until + ms(2000), true)] {
-        let actions = node.clone().step(confirmed, Event::Told(Stored::Done(heartbeat + 100)));
+        let actions = node.clone().step(confirmed, Event::ReportPublished(WriteOutcome::Done(heartbeat + 100)));
         assert_eq!(actions.contains(&Action::Kill), fences, "{actions:?}");
     }
 }
@@ -188,7 +188,7 @@ fn wait_after_hidden_heartbeat(hidden: Duration) -> Option<Duration> {
     let mut node = world.hosts[1].agent.node.clone();
     let mut view = node.view().cloned().unwrap();
     view.record.clone_from(&world.store.record);
-    node.step(world.now, Event::Told(Stored::Unknown));
+    node.step(world.now, Event::ReportPublished(WriteOutcome::Unknown));
     let first = world.now + ms(100);
     for now in (0..200).map(|step| world.now + ms(100 * step)) {
         view.revision += 2;
@@ -196,13 +196,13 @@ fn wait_after_hidden_heartbeat(hidden: Duration) -> Option<Duration> {
             let (report, revision) = view.reports.get_mut("a").unwrap();
             (report.sent, *revision) = (Some(now.min(first + ms(500))), view.revision - 1);
         }
-        for action in node.step(now, Event::EtcdFacts { view: view.clone(), asked: now }) {
+        for action in node.step(now, Event::EtcdFacts { view: view.clone(), as_of: now }) {
             match action {
-                Action::Tell { report, .. } => {
+                Action::PublishReport { report, .. } => {
                     if now >= first + hidden {
                         view.reports.insert("b".to_owned(), (report, view.revision));
                     }
-                    node.step(now, Event::Told(Stored::Unknown));
+                    node.step(now, Event::ReportPublished(WriteOutcome::Unknown));
                 }
                 Action::Depose { .. } => return Some(now - first - hidden),
                 _ => {}

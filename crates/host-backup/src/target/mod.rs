@@ -100,9 +100,9 @@ impl Target {
     /// Aborts this host's old unfinished uploads.
     pub fn abort_stale_uploads(&self, host: &str, now_s: i64) {
         let own = |name: &str| {
-            BackupName::of_object(name).is_some_and(|(backup, _)| backup.host == host)
-                || Binlog::of_object(name).is_some_and(|log| log.host == host)
-                || backup::files::of_object(name).is_some_and(|(files, _)| files.host == host)
+            BackupName::from_object_name(name).is_some_and(|(backup, _)| backup.host == host)
+                || Binlog::from_object_name(name).is_some_and(|log| log.host == host)
+                || backup::files::parse_object_name(name).is_some_and(|(files, _)| files.host == host)
         };
         let outcome = match self {
             Self::Directory(_) => Ok(()),
@@ -117,7 +117,7 @@ impl Target {
     /// Whether it is lost together with this host's system or database.
     pub fn own_disk(&self) -> bool {
         match self {
-            Self::Directory(d) => host_system::disk::own_disk(d.root()),
+            Self::Directory(d) => host_system::disk::is_on_root_or_database_disk(d.root()),
             Self::S3(_) => false,
         }
     }

@@ -5,7 +5,7 @@ use std::sync::mpsc;
 use std::thread;
 
 use host_system::probes::unit;
-use net::probes::{LIMIT, ProbeResult, http};
+use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
 use wire::Note;
 
 /// What a member reports about the arbitrator.
@@ -18,7 +18,7 @@ enum MemberView {
     WithArbitrator,
 }
 
-pub fn counted(name: &str, agents: &[SocketAddr]) -> ProbeResult {
+pub fn probe_arbitrator(name: &str, agents: &[SocketAddr]) -> ProbeResult {
     let (answer, answers) = mpsc::channel();
     for agent in agents.iter().copied() {
         let answer = answer.clone();
@@ -34,7 +34,7 @@ pub fn counted(name: &str, agents: &[SocketAddr]) -> ProbeResult {
     }
     let mut views = Vec::new();
     // One member that sees the arbitrator is enough. The others may be down, and would delay the probe.
-    while let Ok(view) = answers.recv_timeout(LIMIT) {
+    while let Ok(view) = answers.recv_timeout(PROBE_TIMEOUT) {
         views.push(view);
         if view == MemberView::WithArbitrator {
             break;

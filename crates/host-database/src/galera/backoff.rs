@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use failover::galera::quarantine::backoff;
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use host_system::{Error, clock, command, json_file};
 use net::probes::http;
 use wire::{AGENT_PORT, Note};
@@ -21,7 +21,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Runs before each start of the server.
 pub(super) fn wait() -> Result<(), Error> {
     // A manual start resets the count.
-    let restarts = command::succeed("systemctl", &["show", "--property=NRestarts", "--value", UNIT], command::SHORT)?;
+    let restarts =
+        command::succeed("systemctl", &["show", "--property=NRestarts", "--value", UNIT], command::DEFAULT_TIMEOUT)?;
     if restarts.stdout.trim() == "0" || !has_primary_peer() {
         return Ok(());
     }
@@ -29,7 +30,7 @@ pub(super) fn wait() -> Result<(), Error> {
     let end = clock::now() + delay;
     json_file::publish(PATH, &(end, delay))?;
     if delay > SUSPECT_TIMEOUT {
-        notice_repair(Some("galera"), crash_note(delay));
+        record_repair(Some("galera"), crash_note(delay));
     }
     while clock::now() < end && has_primary_peer() {
         std::thread::sleep(POLL_INTERVAL);

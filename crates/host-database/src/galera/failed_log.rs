@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use failover::galera::{BypassDetector, LogState};
 use host_system::Error;
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use wire::Note;
 
 use super::writer;
@@ -67,7 +67,7 @@ impl LogGuard {
             let fenced = session.change("SET GLOBAL wsrep_reject_queries = ALL_KILL");
             // The marker matters more than the history. The caller repeats it, and reports its error.
             let _ = self.write_marker();
-            notice_repair(Some("galera"), Note::new("history-galera-log-failed"));
+            record_repair(Some("galera"), Note::new("history-galera-log-failed"));
             fenced?;
         }
         Ok(())

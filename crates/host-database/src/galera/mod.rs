@@ -23,19 +23,19 @@ mod verify;
 mod writability;
 pub mod writer;
 
-pub use arbitrator::counted;
+pub use arbitrator::probe_arbitrator;
 pub use blocker::Blocker;
 pub use bootstrap::{lead as mark_leader, reset_cluster_identity, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
 pub use isolation::{MemberReport, QuarantineReport, is_applier_locked, is_disconnected, set_isolated};
 pub use position::position as known_position;
-pub use probe::{member, silent};
+pub use probe::{member, unresponsive_result};
 pub use recovery::{
-    Doing, comes_back, doing, facts, force_stop, group, hold, is_held, join, lead, position, rejoin, say, starting,
-    stop_without_peers, waits_for_peers,
+    MemberActivity, current_activity, facts, force_stop, group, hold, is_held, join, lead, position,
+    publish_blocked_note, rejoin, starting, stop_without_peers, wait_for_restart, waits_for_peers,
 };
 pub use status::{Membership, Status};
-pub use suspect_data::{is_doubtful, may_differ, note_switched_off, was_switched_off};
+pub use suspect_data::{has_suspect_data, may_differ, note_switched_off, was_switched_off};
 pub use verify::verify;
 pub use writability::{delay_cause, probe_writer_eligibility};

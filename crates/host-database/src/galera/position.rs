@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use host_system::probes::unit;
 use host_system::{command, json_file, systemd};
-use net::probes::LIMIT;
+use net::probes::PROBE_TIMEOUT;
 use wire::facts::GaleraPosition;
 
 use super::Status;
@@ -25,7 +25,7 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 /// If the member exited without saving its position, a recovery run finds it. That run writes only what the next start
 /// would write too. It happens only if the unit is stopped and no server uses the data.
 pub fn position() -> GaleraPosition {
-    if let Ok(status) = Session::open(LIMIT).and_then(|mut session| Status::read(&mut session)) {
+    if let Ok(status) = Session::open(PROBE_TIMEOUT).and_then(|mut session| Status::read(&mut session)) {
         return GaleraPosition {
             running: true,
             unit_active: true,

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use components::{GALERA_EVICTED as EVICTED, GALERA_PENDING as PENDING, GALERA_PRESERVED};
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use host_system::{Error, clock, disk, json_file, store};
 use wire::Note;
 
@@ -46,7 +46,7 @@ pub fn note_eviction(session: &mut Session) -> Result<(), Error> {
     let was_writer = row.ok().flatten().is_none_or(|row| Some(row.host) == agent::host_name());
     json_file::publish(marker, &(was_writer || may_have_only_copy()))?;
     let code = if was_writer { "history-galera-writer-evicted" } else { "history-galera-evicted" };
-    notice_repair(Some("galera"), Note::new(code));
+    record_repair(Some("galera"), Note::new(code));
     Ok(())
 }
 
@@ -67,7 +67,7 @@ pub fn restart_refusal() -> Option<Note> {
 pub(super) fn transfer_obstacle() -> Option<Note> {
     let data = Path::new(DATA);
     let kept = data.join(GALERA_PRESERVED).join(PENDING);
-    (kept.exists() && data.join(SST_DIRECTORY).exists() && disk::full(data))
+    (kept.exists() && data.join(SST_DIRECTORY).exists() && disk::is_full(data))
         .then(|| Note::new("galera-transfer-no-room").with("path", kept.display()))
 }
 
@@ -113,13 +113,13 @@ pub fn after_start(session: &mut Session) -> Result<(), Error> {
         return Ok(());
     }
     if let Some(path) = finalize_links(data).map_err(Error::file("cannot preserve the data in", data))? {
-        notice_repair(Some("galera"), Note::new("history-galera-preserved").with("path", path.display()));
+        record_repair(Some("galera"), Note::new("history-galera-preserved").with("path", path.display()));
         if started.is_none() {
             // An operator has requested this SST.
             store::remove_if_present(&path.join(failed_log::MARKER))?;
         }
     } else if started.is_some() && started != tablespace_id(data) {
-        notice_repair(Some("galera"), Note::new("history-galera-copied"));
+        record_repair(Some("galera"), Note::new("history-galera-copied"));
     }
     store::remove_if_present(Path::new(STARTED_FILE))?;
     store::remove_if_present(&data.join(EVICTED))
@@ -140,7 +140,7 @@ fn tablespace_id(data: &Path) -> Option<FileId> {
 }
 
 fn has_room(data: &Path) -> bool {
-    let Some((disk, entries)) = disk::room(data).zip(entries(data).ok()) else { return false };
+    let Some((disk, entries)) = disk::usage_of_mount(data).zip(entries(data).ok()) else { return false };
     let size: u64 = entries.iter().map(|(_, metadata)| metadata.len()).sum();
     disk.free > size + disk.size / 100 * RESERVE_PERCENT
 }

@@ -1,7 +1,7 @@
 //! Probes the health of the local Galera member.
 
 use host_system::probes::unit;
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::{BLOCKS_CLUSTER, Note, reading};
 
 use super::backoff::starting_note;
@@ -11,7 +11,7 @@ use crate::mariadb::{DATA, Session, SessionError, UNIT, start_failure_note};
 
 impl Status {
     /// The probe result. `members` is the expected cluster size.
-    pub fn judge(&self, members: usize) -> ProbeResult {
+    pub fn probe_result(&self, members: usize) -> ProbeResult {
         let comment = self.value("wsrep_local_state_comment");
         let mut seen = if self.is_inconsistent() {
             ProbeResult::bad(
@@ -64,26 +64,26 @@ impl Status {
 }
 
 /// The probe result for an unresponsive server. Prefers the recovery daemon's note, which is more informative.
-pub fn silent(error: &SessionError, is_starting: bool) -> ProbeResult {
+pub fn unresponsive_result(error: &SessionError, is_starting: bool) -> ProbeResult {
     ProbeResult::bad(
         recovery::blocked_note().unwrap_or_else(|| if is_starting { starting_note() } else { error.note() }),
     )
 }
 
 pub fn member(members: usize) -> ProbeResult {
-    let mut session = match Session::open(LIMIT) {
+    let mut session = match Session::open(PROBE_TIMEOUT) {
         Ok(session) => session,
         Err(error) => {
             let is_starting = || unit::state(UNIT).is_ok_and(|state| state == "activating");
             let explained = || recovery::blocked_note().or_else(start_failure_note).map(ProbeResult::bad);
             let transfer = preserve::transfer_obstacle().map(ProbeResult::bad).or_else(transfer::receiving_sst);
-            return transfer.or_else(explained).unwrap_or_else(|| silent(&error, is_starting()));
+            return transfer.or_else(explained).unwrap_or_else(|| unresponsive_result(&error, is_starting()));
         }
     };
     match Status::read(&mut session) {
-        Err(error) => silent(&error, false),
+        Err(error) => unresponsive_result(&error, false),
         Ok(status) => {
-            let mut seen = transfer::add_progress(status.judge(members), &status);
+            let mut seen = transfer::add_progress(status.probe_result(members), &status);
             if status.full {
                 // The disk probe reports this in more detail.
                 seen.note = None;
@@ -116,7 +116,7 @@ mod tests {
     #[test]
     fn a_member_is_healthy_if_it_is_ready_primary_and_synced() {
         let judge = |pairs: &[(&str, &str)]| {
-            let seen = status(pairs).judge(3);
+            let seen = status(pairs).probe_result(3);
             (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
         };
         assert_eq!(judge(&[]), (true, String::new()));
@@ -137,8 +137,8 @@ mod tests {
         assert_eq!(judge(&[("wsrep_cluster_size", "2")]), (true, "galera-cluster-small members=3 size=2".into()));
         let four = [("wsrep_cluster_size", "4"), ("wsrep_incoming_addresses", "a,b,c,d")];
         assert_eq!(judge(&four), (true, "galera-cluster-large addresses=a, b, c, d members=3 size=4".into()));
-        assert!(!Status::new(BTreeMap::new()).judge(3).ok);
-        let full = Status { full: true, ..status(&[]) }.judge(3);
+        assert!(!Status::new(BTreeMap::new()).probe_result(3).ok);
+        let full = Status { full: true, ..status(&[]) }.probe_result(3);
         assert_eq!((full.ok, full.note.unwrap().to_string()), (false, "galera-disk-full path=/var/lib/mysql".into()));
     }
 }

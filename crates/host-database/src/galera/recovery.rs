@@ -38,7 +38,7 @@ const APPLYING: &str = "SELECT ID FROM information_schema.PROCESSLIST \
 
 /// What the member is doing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Doing {
+pub enum MemberActivity {
     /// Its server responds.
     Runs {
         primary: bool,
@@ -61,7 +61,7 @@ pub enum Doing {
 }
 
 /// Returns the member's current state.
-pub fn doing() -> Doing {
+pub fn current_activity() -> MemberActivity {
     if let Ok(runs) = query_running_state() {
         return runs;
     }
@@ -69,22 +69,22 @@ pub fn doing() -> Doing {
     let value = |name: &str| shown.get(name).map_or("", String::as_str);
     match value("ActiveState") {
         "inactive" | "failed" => match (read_held(), value("ActiveState")) {
-            (Some(position), _) => Doing::Held(position),
+            (Some(position), _) => MemberActivity::Held(position),
             // A member whose `hold` was interrupted also counts as failed.
-            (None, "failed") => Doing::Failed,
-            (None, _) if is_held(UNIT) => Doing::Failed,
-            (None, _) => Doing::Stopped(value("InactiveEnterTimestampMonotonic").to_owned()),
+            (None, "failed") => MemberActivity::Failed,
+            (None, _) if is_held(UNIT) => MemberActivity::Failed,
+            (None, _) => MemberActivity::Stopped(value("InactiveEnterTimestampMonotonic").to_owned()),
         },
-        "activating" if value("SubState") == "start" && network::listens(GROUP_PORT) => Doing::Waits,
+        "activating" if value("SubState") == "start" && network::listens(GROUP_PORT) => MemberActivity::Waits,
         "deactivating" if network::listens(GROUP_PORT) => {
             let written = fs::metadata(Path::new(DATA).join("ib_logfile0")).and_then(|log| log.modified());
-            Doing::Leaves(written.unwrap_or(SystemTime::UNIX_EPOCH))
+            MemberActivity::Leaves(written.unwrap_or(SystemTime::UNIX_EPOCH))
         }
-        _ => Doing::Busy,
+        _ => MemberActivity::Busy,
     }
 }
 
-fn query_running_state() -> Result<Doing, SessionError> {
+fn query_running_state() -> Result<MemberActivity, SessionError> {
     let mut session = Session::open(QUERY_TIMEOUT)?;
     let status = Status::read(&mut session)?;
     let uuid = Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_uuid(u));
@@ -94,7 +94,7 @@ fn query_running_state() -> Result<Doing, SessionError> {
     } else {
         None
     };
-    Ok(Doing::Runs { primary: status.primary, uuid, catching_up })
+    Ok(MemberActivity::Runs { primary: status.primary, uuid, catching_up })
 }
 
 /// The member's position. For a stopped member, this may need a recovery run (`mariadbd --wsrep-recover`).
@@ -151,8 +151,8 @@ pub fn lead(flag: &Path, content: &str) -> Result<(), Error> {
 pub fn join() -> Result<(), Error> {
     // Some packages' units open the data before they call `starting`.
     PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));
-    let _ = command::run("systemctl", &["reset-failed", UNIT], command::SHORT);
-    command::succeed("systemctl", &["start", "--no-block", UNIT], command::SHORT).map(drop)
+    let _ = command::run("systemctl", &["reset-failed", UNIT], command::DEFAULT_TIMEOUT);
+    command::succeed("systemctl", &["start", "--no-block", UNIT], command::DEFAULT_TIMEOUT).map(drop)
 }
 
 /// Runs in the member's unit before each start, whether manual or automatic.
@@ -171,10 +171,10 @@ pub fn rejoin() -> Result<(), Error> {
 
 /// Kills a server that does not stop. The queued stop or restart of its unit then continues.
 pub fn force_stop() -> Result<(), Error> {
-    command::succeed("systemctl", &["kill", "--signal=KILL", UNIT], command::SHORT)?;
-    Retry::new(command::SHORT, POLL_INTERVAL).until_true(|| systemd::unit(UNIT).active != "deactivating");
+    command::succeed("systemctl", &["kill", "--signal=KILL", UNIT], command::DEFAULT_TIMEOUT)?;
+    Retry::new(command::DEFAULT_TIMEOUT, POLL_INTERVAL).until_true(|| systemd::unit(UNIT).active != "deactivating");
     // The recovery would start a failed unit again.
-    command::succeed("systemctl", &["reset-failed", UNIT], command::SHORT).map(drop)
+    command::succeed("systemctl", &["reset-failed", UNIT], command::DEFAULT_TIMEOUT).map(drop)
 }
 
 /// Whether a unit is the member's and is held for a recovery.
@@ -185,7 +185,7 @@ pub fn is_held(name: &str) -> bool {
 /// Whether a unit is the member's and waits for its peers. Its server then ignores a request to stop, and systemd would
 /// wait two minutes before it kills it.
 pub fn waits_for_peers(name: &str) -> bool {
-    name == UNIT && doing() == Doing::Waits
+    name == UNIT && current_activity() == MemberActivity::Waits
 }
 
 /// Stops a member whose peers may be stopping too, and returns whether the server is a member. A joiner would wait for its
@@ -194,21 +194,22 @@ pub fn stop_without_peers() -> Result<bool, Error> {
     if !network::listens(GROUP_PORT) && !Path::new(DATA).join("galera.cache").exists() {
         return Ok(false);
     }
-    let joining = matches!(doing(), Doing::Waits | Doing::Runs { catching_up: Some(_), .. });
+    let joining =
+        matches!(current_activity(), MemberActivity::Waits | MemberActivity::Runs { catching_up: Some(_), .. });
     // The stop job is queued first, or systemd would restart the killed server.
-    command::succeed("systemctl", &["stop", "--no-block", UNIT], command::SHORT)?;
+    command::succeed("systemctl", &["stop", "--no-block", UNIT], command::DEFAULT_TIMEOUT)?;
     if joining {
         processes::kill(UNIT)
     } else {
         processes::stop(UNIT)
     }
     mariadb::systemctl("stop", UNIT)?;
-    let _ = command::run("systemctl", &["reset-failed", UNIT], command::SHORT);
+    let _ = command::run("systemctl", &["reset-failed", UNIT], command::DEFAULT_TIMEOUT);
     Ok(true)
 }
 
 /// Waits for the recovery to restart a member that it has stopped. Returns whether the member became active.
-pub fn comes_back() -> bool {
+pub fn wait_for_restart() -> bool {
     let outcome = || match systemd::unit(UNIT).active.as_str() {
         "active" => Some(true),
         "inactive" | "failed" if !is_held(UNIT) => Some(false),
@@ -219,7 +220,7 @@ pub fn comes_back() -> bool {
 
 /// Publishes why recovery is blocked, or clears the note. The caller must repeat this for as long as the reason
 /// applies.
-pub fn say(note: Option<&Note>) -> Result<(), Error> {
+pub fn publish_blocked_note(note: Option<&Note>) -> Result<(), Error> {
     match note {
         Some(note) => json_file::publish(NOTE_FILE, note),
         None => {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use failover::galera::quarantine::Standing;
+use failover::galera::quarantine::MemberStatus;
 use host_system::disk;
 
 use super::QuarantineReport;
@@ -43,7 +43,7 @@ pub struct Status {
 impl Status {
     pub fn read(session: &mut Session) -> Result<Self, SessionError> {
         let values = session.status("wsrep\\_%")?;
-        Ok(Self { full: disk::full(Path::new(DATA)), ..Self::new(values) })
+        Ok(Self { full: disk::is_full(Path::new(DATA)), ..Self::new(values) })
     }
 
     pub(super) fn new(values: BTreeMap<String, String>) -> Self {
@@ -79,15 +79,15 @@ impl Status {
         messages >= MIN_FRAGMENTS && self.number("wsrep_replicated") == earlier.number("wsrep_replicated")
     }
 
-    pub fn standing(&self) -> Standing {
+    pub fn standing(&self) -> MemberStatus {
         if self.primary && self.membership == Membership::Synced {
-            Standing::Synced { votes: self.size, arbitrators: self.arbitrators() }
+            MemberStatus::Synced { votes: self.size, arbitrators: self.arbitrators() }
         } else if self.primary || self.is_catching_up() {
-            Standing::Transferring
+            MemberStatus::Transferring
         } else if self.value("wsrep_cluster_status") == "non-Primary" && self.size > 0 {
-            Standing::NonPrimary
+            MemberStatus::NonPrimary
         } else {
-            Standing::Unknown
+            MemberStatus::Unknown
         }
     }
 

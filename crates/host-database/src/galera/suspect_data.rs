@@ -27,7 +27,7 @@ pub(super) fn may_have_only_copy() -> bool {
 }
 
 /// Whether other members are preferred as the writer and as donors.
-pub fn is_doubtful() -> bool {
+pub fn has_suspect_data() -> bool {
     has_bypassed_cluster() || Divergence::read().is_outvoted()
 }
 

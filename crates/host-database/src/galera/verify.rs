@@ -14,7 +14,7 @@ use std::path::Path;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use components::agent_config::{Reserve, Writer};
+use components::agent_config::{ReservedAccess, Writer};
 use components::server::{CERTIFICATE, CERTIFICATES, CHECKSUM_ACCOUNT, PORT};
 use host_system::Error;
 use wire::Note;
@@ -65,7 +65,7 @@ impl Member {
 fn open(address: IpAddr) -> Result<Session, SessionError> {
     let directory = Path::new(CERTIFICATES);
     let mut session = Session::open_reserved(
-        &Reserve {
+        &ReservedAccess {
             address: SocketAddr::new(address, PORT),
             account: CHECKSUM_ACCOUNT.to_owned(),
             ca: directory.join("ca.crt"),
@@ -76,7 +76,7 @@ fn open(address: IpAddr) -> Result<Session, SessionError> {
     )?;
     checksum::prepare(&mut session)?;
     // Fails without the SELECT privilege. The table list would merely be empty.
-    writer::keep_up(&mut session)?;
+    writer::wait_until_applied(&mut session)?;
     Ok(session)
 }
 
@@ -185,7 +185,7 @@ impl<'c> Comparison<'c> {
         let (mut after, mut outcome) = (None, Outcome::Identical);
         loop {
             if (self.is_cancelled)() {
-                return Err(SessionError::Silent("the comparison was cancelled".to_owned()));
+                return Err(SessionError::Unresponsive("the comparison was cancelled".to_owned()));
             }
             let started = Instant::now();
             let through = table.chunk_end(&mut self.members[reference].session, after.as_ref(), CHUNK_ROWS)?;

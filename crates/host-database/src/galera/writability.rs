@@ -2,7 +2,7 @@
 
 use std::net::{Ipv4Addr, SocketAddr};
 
-use net::probes::{LIMIT, ProbeResult, http};
+use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
 use wire::{AGENT_PORT, Note};
 
 use super::suspect_data::{switched_off_marker, was_switched_off};
@@ -19,7 +19,7 @@ const APPLIER_STATE: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
 /// it.
 pub fn probe_writer_eligibility() -> ProbeResult {
     let query = "SELECT @@GLOBAL.wsrep_on, @@GLOBAL.read_only, @@GLOBAL.wsrep_reject_queries";
-    let Ok(mut session) = Session::open(LIMIT) else { return ProbeResult::good() };
+    let Ok(mut session) = Session::open(PROBE_TIMEOUT) else { return ProbeResult::good() };
     let Ok(Some((on, read_only, rejects))) = session.first::<(String, String, String)>(query) else {
         return ProbeResult::good();
     };

@@ -3,7 +3,7 @@
 //! Each statement is one transaction that Galera certifies on all members: of two that name the same epoch, at most
 //! one changes the row.
 
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use wire::Note;
 
 use crate::mariadb::{Session, SessionError, literal, sql};
@@ -56,13 +56,13 @@ pub fn recreate(session: &mut Session, last_epoch: u64) -> Result<(), SessionErr
     session.change("CREATE DATABASE IF NOT EXISTS quorate CHARACTER SET utf8mb4")?;
     session.change(&table)?;
     if session.change(&row)? == 1 {
-        notice_repair(Some("galera"), Note::new("history-writer-table-recreated"));
+        record_repair(Some("galera"), Note::new("history-writer-table-recreated"));
     }
     Ok(())
 }
 
 /// Waits until this member has applied all writes that the cluster has committed so far.
-pub fn keep_up(session: &mut Session) -> Result<(), SessionError> {
+pub fn wait_until_applied(session: &mut Session) -> Result<(), SessionError> {
     session.change("SET SESSION wsrep_sync_wait = 1")?;
     read(session).map(|_| ())
 }

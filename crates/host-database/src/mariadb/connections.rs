@@ -1,7 +1,7 @@
 //! Probes how many of the local server's connections are in use. The probe never fails: at the limit, new clients are
 //! refused, but existing sessions continue.
 
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::Note;
 
 use super::{Session, SessionError};
@@ -9,8 +9,8 @@ use super::{Session, SessionError};
 /// The probe warns from this percentage of the limit.
 const WARNING_PERCENT: u64 = 90;
 
-pub fn taken() -> ProbeResult {
-    let counted = Session::open(LIMIT).and_then(|mut session| session.connections());
+pub fn probe_usage() -> ProbeResult {
+    let counted = Session::open(PROBE_TIMEOUT).and_then(|mut session| session.connections());
     match counted {
         Ok((taken, limit)) => evaluate(taken, limit),
         Err(SessionError::TooMany) => {

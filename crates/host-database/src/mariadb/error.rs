@@ -40,7 +40,7 @@ pub(super) const TIMED_OUT: &str = "no answer in time";
 pub enum SessionError {
     /// The server is unreachable, or did not answer in time. The session has ended.
     #[error("the server is not responding: {0}")]
-    Silent(String),
+    Unresponsive(String),
     /// The account does not exist yet, or lacks a privilege.
     #[error("access denied: {0}")]
     Denied(String),
@@ -98,13 +98,13 @@ impl SessionError {
     }
 
     pub fn is_timeout(&self) -> bool {
-        matches!(self, Self::Silent(why) if why == TIMED_OUT)
+        matches!(self, Self::Unresponsive(why) if why == TIMED_OUT)
     }
 
     /// The error as a note for the operator.
     pub fn note(&self) -> Note {
         match self {
-            Self::Silent(error) => Note::new("database-silent").with("error", error),
+            Self::Unresponsive(error) => Note::new("database-silent").with("error", error),
             Self::Denied(_) => Note::new("database-no-account").with("account", account().unwrap_or_default()),
             Self::TooMany => Note::new("database-connections-used-up"),
             Self::NotPrepared => Note::new("galera-not-primary"),
@@ -122,12 +122,12 @@ impl From<mysql::Error> for SessionError {
             mysql::Error::MySqlError(e) if e.code == NOT_PREPARED => Self::NotPrepared,
             mysql::Error::MySqlError(e) if MISSING.contains(&e.code) => Self::Missing(e.message),
             mysql::Error::MySqlError(e) => Self::refused(e.code, e.message),
-            error if is_timeout(&error) => Self::Silent(TIMED_OUT.to_owned()),
-            mysql::Error::IoError(e) => Self::Silent(e.to_string()),
-            mysql::Error::DriverError(e) => Self::Silent(e.to_string()),
-            mysql::Error::CodecError(e) => Self::Silent(e.to_string()),
+            error if is_timeout(&error) => Self::Unresponsive(TIMED_OUT.to_owned()),
+            mysql::Error::IoError(e) => Self::Unresponsive(e.to_string()),
+            mysql::Error::DriverError(e) => Self::Unresponsive(e.to_string()),
+            mysql::Error::CodecError(e) => Self::Unresponsive(e.to_string()),
             mysql::Error::FromRowError(_) => Self::unexpected("cannot parse the server's response"),
-            other => Self::Silent(other.to_string()),
+            other => Self::Unresponsive(other.to_string()),
         }
     }
 }
@@ -166,7 +166,7 @@ mod tests {
         assert_eq!(error(1213).to_string(), "the server returned an error: 1213 no");
         let timeout = || std::io::Error::from(std::io::ErrorKind::WouldBlock);
         for timed_out in [mysql::Error::IoError(timeout()), mysql::Error::CodecError(timeout().into())] {
-            assert_eq!(SessionError::from(timed_out), SessionError::Silent("no answer in time".into()));
+            assert_eq!(SessionError::from(timed_out), SessionError::Unresponsive("no answer in time".into()));
         }
     }
 }

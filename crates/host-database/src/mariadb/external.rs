@@ -74,7 +74,7 @@ pub(crate) fn connect(server: &ExternalServer, limit: Duration) -> Result<(Conn,
 pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, bool), ExternalError> {
     let mut failure = ExternalError::Unreachable(format!("{} has no address", server.host));
     // A name may resolve to several addresses. The first reachable one is used.
-    for address in net::web::look_up(&server.host, command::SHORT).unwrap_or_default() {
+    for address in net::web::look_up(&server.host, command::DEFAULT_TIMEOUT).unwrap_or_default() {
         let address = SocketAddr::new(address, server.port);
         let handshake = (address, server.host.clone(), server.verify.clone());
         match with_handshake_backoff(&handshake, Instant::now(), || log_in(server, address, limits)) {
@@ -194,7 +194,7 @@ fn classify_error(error: mysql::Error) -> ExternalError {
 }
 
 /// Collects the facts for preflight. Changes nothing.
-pub fn look(server: &ExternalServer, schemas: &[String]) -> Result<Box<ExternalFacts>, ExternalError> {
+pub fn collect_facts(server: &ExternalServer, schemas: &[String]) -> Result<Box<ExternalFacts>, ExternalError> {
     let (mut connection, encrypted) = connect(server, IO_TIMEOUT)?;
     read_facts(&mut connection, schemas)
         .map(|facts| Box::new(ExternalFacts { encrypted, ..facts }))
@@ -274,7 +274,7 @@ pub fn statement(Statement { server, text, values }: &Statement) -> Result<Optio
 }
 
 fn external_error(server: &ExternalServer, error: &ExternalError) -> Error {
-    Error::Noted(error.note(&server.place(), &server.user))
+    Error::Noted(error.note(&server.host_port(), &server.user))
 }
 
 #[cfg(test)]
@@ -308,7 +308,7 @@ mod tests {
             verify: None,
             password: None,
         };
-        assert!(matches!(look(&server, &[]), Err(ExternalError::Unreachable(_))));
+        assert!(matches!(collect_facts(&server, &[]), Err(ExternalError::Unreachable(_))));
     }
 
     #[test]

@@ -4,14 +4,14 @@ use std::fs;
 use std::path::Path;
 
 use components::EXTERNAL_CA_FILE;
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use secret::Secret;
 use wire::{ExternalServer, Note, reading};
 
 use super::{external, first, takes_writes};
 
 pub fn writable(server: &ExternalServer, password_file: &Path) -> ProbeResult {
-    let note = |code: &str| Note::new(code).with("database", server.place());
+    let note = |code: &str| Note::new(code).with("database", server.host_port());
     let password = match fs::read_to_string(password_file) {
         Ok(password) => Secret::new(password),
         Err(error) => {
@@ -28,9 +28,9 @@ pub fn writable(server: &ExternalServer, password_file: &Path) -> ProbeResult {
             }
         }
     }
-    let (mut connection, encrypted) = match external::connect(&server, LIMIT) {
+    let (mut connection, encrypted) = match external::connect(&server, PROBE_TIMEOUT) {
         Ok(session) => session,
-        Err(error) => return ProbeResult::bad(error.note(&server.place(), &server.user)),
+        Err(error) => return ProbeResult::bad(error.note(&server.host_port(), &server.user)),
     };
     match first::<(String, String)>(&mut connection, "SELECT @@version, @@GLOBAL.read_only") {
         Ok(Some((version, read_only))) if takes_writes(&read_only) => {

@@ -45,7 +45,7 @@ fn decode_schema_name(directory: &str) -> String {
 }
 
 /// Whether the server has ever been healthy on this host. Assumes so if the manifest cannot be read.
-pub fn has_come_up() -> bool {
+pub fn was_ever_healthy() -> bool {
     let manifest = Store::new(wire::STATE_DIR).manifest().ok().flatten();
     manifest.is_none_or(|manifest| manifest.came_up.contains(UNIT))
 }

@@ -1,6 +1,6 @@
 //! Global variables that the guarantee against lost writes depends on. MariaDB cannot lock them, so the agents restore them.
 
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use wire::Note;
 
 use super::{Session, SessionError};
@@ -51,5 +51,5 @@ pub(crate) fn record(component: &'static str, variable: &str, found: &str, value
     tracing::warn!(variable, found, value, "restored a server variable");
     let note =
         Note::new("history-setting-restored").with("variable", variable).with("found", net::sanitize_line(found));
-    notice_repair(Some(component), note.with("value", value));
+    record_repair(Some(component), note.with("value", value));
 }

@@ -8,7 +8,7 @@ use components::server::INSTALL_DB;
 use host_system::resources::unit;
 use host_system::{Error, command, mounts};
 
-use super::{DATA, UNIT, foreign_schemas, has_come_up};
+use super::{DATA, UNIT, foreign_schemas, was_ever_healthy};
 
 const TIMEOUT: Duration = Duration::from_secs(300);
 const SYSTEM_SCHEMA: &str = "mysql";
@@ -18,13 +18,13 @@ const STAGING: &str = ".quorate-init";
 pub fn initialize_if_empty() -> Result<(), Error> {
     let data = Path::new(DATA);
     let has_data = data.join(SYSTEM_SCHEMA).exists() || !foreign_schemas().is_empty();
-    if has_data || has_come_up() || mounts::unmounted(data).is_some() || !unit::at_rest(UNIT) {
+    if has_data || was_ever_healthy() || mounts::unmounted(data).is_some() || !unit::is_stopped(UNIT) {
         return Ok(());
     }
     let staging = data.join(STAGING);
     let _ = fs::remove_dir_all(&staging);
     fs::create_dir_all(&staging).map_err(Error::file("cannot create", &staging))?;
-    command::succeed("chown", &["mysql:mysql", DATA, &staging.to_string_lossy()], command::SHORT)?;
+    command::succeed("chown", &["mysql:mysql", DATA, &staging.to_string_lossy()], command::DEFAULT_TIMEOUT)?;
     let directory = format!("--datadir={}", staging.display());
     let arguments = [&INSTALL_DB[1..], &[directory.as_str(), "--skip-log-bin", "--loose-wsrep-on=OFF"]].concat();
     command::succeed(INSTALL_DB[0], &arguments, TIMEOUT)?;

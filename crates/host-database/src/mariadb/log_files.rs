@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::{fs, io};
 
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use wire::Note;
 
 use super::{Session, SessionError, literal};
@@ -54,7 +54,7 @@ pub fn repair(session: &mut Session, data: &Path, component: &'static str) -> Re
         session.change("FLUSH LOCAL BINARY LOGS")?;
         // A log that has failed ignores the statement.
         if !lacks_current() {
-            notice_repair(Some(component), Note::new("history-log-file-deleted"));
+            record_repair(Some(component), Note::new("history-log-file-deleted"));
         }
     }
     let files = listed(data);

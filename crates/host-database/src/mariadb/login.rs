@@ -40,8 +40,8 @@ pub fn wait_for_login((host, port): (&str, u16), user: &str, password: Option<&S
     };
     // Given a name, the client would use the C library's resolver, which can crash a static binary.
     let log_in = || {
-        let addresses = net::web::look_up(host, command::SHORT).unwrap_or_default();
-        let mut outcome = Err(SessionError::Silent(format!("{host} has no address")));
+        let addresses = net::web::look_up(host, command::DEFAULT_TIMEOUT).unwrap_or_default();
+        let mut outcome = Err(SessionError::Unresponsive(format!("{host} has no address")));
         for address in addresses {
             outcome = outcome.or_else(|_| log_in_at(address));
         }

@@ -38,7 +38,7 @@ pub mod zoned;
 pub use components::server::{DATA, SOCKET, STORAGE_FORMAT_SETTINGS, SYSTEM_SCHEMAS, UNIT};
 pub use error::{ServerError, SessionError, code};
 pub(crate) use files::foreign_schemas;
-pub use files::has_come_up;
+pub use files::was_ever_healthy;
 pub use initialize::initialize_if_empty;
 pub use login::wait_for_login;
 pub use options::Options;

@@ -105,7 +105,7 @@ pub fn is_foreign_server(process: &Path) -> bool {
 
 /// Why our server cannot run on this host. With `from_image`, no package will be installed that includes our option
 /// files.
-pub fn in_the_way(from_image: bool) -> Option<Note> {
+pub fn find_conflict(from_image: bool) -> Option<Note> {
     let running = || {
         let server = Server::all().into_iter().find(Server::conflicts)?;
         Some(Note::new("preflight-server-shares-files").with("pid", server.pid))

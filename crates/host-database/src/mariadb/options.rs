@@ -9,7 +9,7 @@ pub struct Options(String);
 impl Options {
     /// Reads the installed server's options. Empty if no server is installed.
     pub fn read() -> Self {
-        let read = command::run("my_print_defaults", &["--mysqld"], command::SHORT);
+        let read = command::run("my_print_defaults", &["--mysqld"], command::DEFAULT_TIMEOUT);
         Self(read.map(|o| o.stdout).unwrap_or_default())
     }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 
 use components::server::PORT;
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use host_system::network::{self, ESTABLISHED};
 use wire::Note;
 
@@ -37,7 +37,7 @@ pub fn close(session: &mut Session, component: &'static str) -> Result<(), Sessi
         }
     }
     for (address, count) in closed {
-        notice_repair(
+        record_repair(
             Some(component),
             Note::new("history-orphans-closed").with("address", address).with("count", count),
         );

@@ -3,7 +3,7 @@
 use std::os::unix::fs::MetadataExt;
 use std::{fs, thread};
 
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use mysql::{Conn, OptsBuilder};
 use rustix::process::{Uid, geteuid};
 use wire::Note;
@@ -49,6 +49,6 @@ pub fn restore(session: &mut Session, component: &'static str) -> Result<(), Ses
     };
     let (plugin, hash) = (literal(&plugin), literal(&hash));
     session.change(&format!("ALTER USER root@localhost IDENTIFIED VIA unix_socket OR {plugin} USING {hash}"))?;
-    notice_repair(Some(component), Note::new("history-root-login-restored"));
+    record_repair(Some(component), Note::new("history-root-login-restored"));
     Ok(())
 }

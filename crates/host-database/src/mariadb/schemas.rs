@@ -1,19 +1,19 @@
 //! Probes whether the cluster file's schemas exist in the local server. If one is missing, its application has lost its
 //! data or never had any. The server still works, so the probe only warns.
 
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::Note;
 
 use super::{Session, literal};
 
-pub fn there(names: &[String]) -> ProbeResult {
+pub fn probe_existence(names: &[String]) -> ProbeResult {
     let listed = names.iter().map(|n| literal(n)).collect::<Vec<_>>().join(", ");
     let query = format!("SELECT schema_name FROM information_schema.schemata WHERE schema_name IN ({listed})");
     let read_schemas = |mut session: Session| {
         let folds = session.first::<u8>("SELECT @@GLOBAL.lower_case_table_names")? != Some(0);
         Ok((session.column::<String>(&query)?, folds))
     };
-    match Session::open(LIMIT).and_then(read_schemas) {
+    match Session::open(PROBE_TIMEOUT).and_then(read_schemas) {
         Ok((present, folds)) => match evaluate(names, &present, folds) {
             judged if judged.note.is_some() && is_being_cloned() => ProbeResult::good(),
             judged => judged,

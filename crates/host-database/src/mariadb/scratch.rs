@@ -119,15 +119,15 @@ impl Instance {
     }
 
     fn is_running(&self) -> bool {
-        let state = command::run("systemctl", &["is-active", "--", &self.unit], command::SHORT);
+        let state = command::run("systemctl", &["is-active", "--", &self.unit], command::DEFAULT_TIMEOUT);
         state.is_ok_and(|output| matches!(output.stdout.trim(), "active" | "activating"))
     }
 
     fn clear(&self) -> Result<(), Error> {
         // These fail if there is no such unit. Only the removal of the directory must succeed.
-        let _ = command::run("systemctl", &["kill", "--signal=KILL", "--", &self.unit], command::SHORT);
-        let _ = command::run("systemctl", &["stop", "--", &self.unit], command::SHORT);
-        let _ = command::run("systemctl", &["reset-failed", "--", &self.unit], command::SHORT);
+        let _ = command::run("systemctl", &["kill", "--signal=KILL", "--", &self.unit], command::DEFAULT_TIMEOUT);
+        let _ = command::run("systemctl", &["stop", "--", &self.unit], command::DEFAULT_TIMEOUT);
+        let _ = command::run("systemctl", &["reset-failed", "--", &self.unit], command::DEFAULT_TIMEOUT);
         match fs::remove_dir_all(&self.root) {
             Err(e) if e.kind() != std::io::ErrorKind::NotFound => Err(Error::file("cannot remove", &self.root)(e)),
             _ => Ok(()),

@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use components::agent_config::Reserve;
+use components::agent_config::ReservedAccess;
 use mysql::prelude::{FromRow, FromValue, Queryable};
 use mysql::{ClientIdentity, Conn, FromRowError, OptsBuilder, SslOpts};
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::Note;
 
 use super::error::{SessionError, TIMED_OUT, is_timeout};
@@ -25,7 +25,7 @@ const MAX_USES: u32 = 100;
 /// A blocking connection to the local server. Each read and write has the timeout with which it was opened.
 pub struct Session {
     connection: Conn,
-    /// The number of uses through [`Session::kept`].
+    /// The number of uses through [`Session::reuse_or_open`].
     uses: u32,
     /// The late response to a query that timed out would be read as the result of the next one.
     has_timed_out: bool,
@@ -83,7 +83,7 @@ impl Session {
 
     /// Returns the persistent session in `place`, which is opened if necessary and replaced periodically. Callers must
     /// not leave state in it.
-    pub fn kept(place: &mut Option<Self>, limit: Duration) -> Result<&mut Self, SessionError> {
+    pub fn reuse_or_open(place: &mut Option<Self>, limit: Duration) -> Result<&mut Self, SessionError> {
         place.take_if(|session| session.has_timed_out);
         let session = match place {
             Some(session) => session,
@@ -101,7 +101,7 @@ impl Session {
     pub fn renew(&mut self, limit: Duration) -> Result<(), SessionError> {
         match Self::open(limit) {
             Ok(next) => *self = next,
-            Err(SessionError::Silent(why)) => return Err(SessionError::Silent(why)),
+            Err(SessionError::Unresponsive(why)) => return Err(SessionError::Unresponsive(why)),
             Err(_) => self.uses = 0,
         }
         Ok(())
@@ -148,7 +148,7 @@ impl Session {
 
     fn run<T>(&mut self, query: impl FnOnce(&mut Conn) -> mysql::Result<T>) -> Result<T, SessionError> {
         if self.has_timed_out {
-            return Err(SessionError::Silent(TIMED_OUT.to_owned()));
+            return Err(SessionError::Unresponsive(TIMED_OUT.to_owned()));
         }
         let result = query(&mut self.connection);
         self.has_timed_out = result.as_ref().is_err_and(is_timeout);
@@ -193,16 +193,16 @@ impl Session {
     }
 }
 
-static RESERVE: OnceLock<Reserve> = OnceLock::new();
+static RESERVE: OnceLock<ReservedAccess> = OnceLock::new();
 
 /// Sets the reserved login that every session of this process falls back to if clients have taken all connections.
-pub fn set_reserved_login(reserve: Reserve) {
+pub fn set_reserved_login(reserve: ReservedAccess) {
     let _ = RESERVE.set(reserve);
 }
 
 impl Session {
     /// Connects to a server's extra port, with a certificate.
-    pub fn open_reserved(reserve: &Reserve, limit: Duration) -> Result<Self, SessionError> {
+    pub fn open_reserved(reserve: &ReservedAccess, limit: Duration) -> Result<Self, SessionError> {
         let identity = ClientIdentity::new(reserve.certificate.clone(), reserve.key.clone());
         let tls = SslOpts::default().with_root_cert_path(Some(reserve.ca.clone())).with_client_identity(Some(identity));
         let options = OptsBuilder::new()
@@ -241,7 +241,7 @@ pub(crate) fn found<R>(answer: mysql::Result<Option<Result<R, FromRowError>>>) -
 }
 
 pub fn writable() -> ProbeResult {
-    match Session::open(LIMIT) {
+    match Session::open(PROBE_TIMEOUT) {
         Ok(mut session) => evaluate_writable(session.writable()),
         Err(error) => start_failure_note().map_or_else(|| evaluate_writable(Err(error)), ProbeResult::bad),
     }

@@ -16,11 +16,11 @@ const SERVER: &str = "mariadbd";
 
 /// Why the installed server would reject `content` as the option file at `path`. An unchanged file is not checked
 /// again.
-pub fn refused(path: &Path, content: &str) -> Option<Note> {
+pub fn find_rejection(path: &Path, content: &str) -> Option<Note> {
     if fs::read_to_string(path).is_ok_and(|present| present == content) {
         return None;
     }
-    match understood(content) {
+    match validate(content) {
         Err(Error::Noted(note)) => Some(note),
         // The server accepted the settings, or could not be run to check them.
         _ => unmet_requirement(content, Path::new(super::DATA)),
@@ -36,7 +36,7 @@ fn unmet_requirement(content: &str, data: &Path) -> Option<Note> {
         }
         // The new log is written while the old one still exists.
         "innodb_log_file_size" => {
-            let (wanted, free) = (parse_size(value)?, host_system::disk::under(data)?.free);
+            let (wanted, free) = (parse_size(value)?, host_system::disk::usage_of_directory(data)?.free);
             let same = fs::metadata(data.join("ib_logfile0")).is_ok_and(|log| log.len() == wanted);
             let note = Note::new("settings-no-room").with("setting", name).with("directory", data.display());
             (wanted > free && !same).then(|| note.with("needed", wanted >> 20).with("free", free >> 20))
@@ -45,7 +45,8 @@ fn unmet_requirement(content: &str, data: &Path) -> Option<Note> {
         "default_time_zone" => {
             let zone = value.trim_matches(['"', '\'']);
             let query = format!("SELECT CONVERT_TZ(NOW(), '+00:00', {}) IS NULL", literal(zone));
-            let unknown = Session::open(command::SHORT).and_then(|mut session| session.first::<u8>(&query)).ok()?;
+            let unknown =
+                Session::open(command::DEFAULT_TIMEOUT).and_then(|mut session| session.first::<u8>(&query)).ok()?;
             (unknown == Some(1)).then(|| Note::new("settings-no-zone").with("zone", zone))
         }
         _ => None,
@@ -64,7 +65,7 @@ fn parse_size(size: &str) -> Option<u64> {
 ///
 /// # Errors
 /// With the server's message if it would reject or adjust a setting.
-pub fn understood(content: &str) -> Result<(), Error> {
+pub fn validate(content: &str) -> Result<(), Error> {
     check_with(content, try_settings)
 }
 
@@ -100,7 +101,7 @@ fn try_settings(content: &str) -> Result<(), Error> {
     let read = command::run(
         SERVER,
         &[&format!("--defaults-extra-file={trial}"), "--user=mysql", "--verbose", "--help"],
-        command::SHORT,
+        command::DEFAULT_TIMEOUT,
     );
     let _ = fs::remove_file(&trial);
     let read = read?;
@@ -109,7 +110,7 @@ fn try_settings(content: &str) -> Result<(), Error> {
         return Ok(());
     }
     // Ignore the messages that the server also prints without the new settings.
-    let before = command::run(SERVER, &["--user=mysql", "--verbose", "--help"], command::SHORT)?;
+    let before = command::run(SERVER, &["--user=mysql", "--verbose", "--help"], command::DEFAULT_TIMEOUT)?;
     let known = rejection_messages(&before.stderr);
     let new: Vec<String> = words.into_iter().filter(|line| !known.contains(line)).collect();
     match new.join("; ") {

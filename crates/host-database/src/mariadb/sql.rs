@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use host_system::Error;
 use host_system::resources::{change, differs};
-use host_system::store::{Before, Store, hex};
+use host_system::store::{OriginalState, Store, hex};
 use mysql::prelude::Queryable;
 use mysql::{Conn, OptsBuilder};
 use sha1::{Digest, Sha1};
@@ -86,7 +86,7 @@ pub fn apply_schema(
     charset: &str,
     collation: Option<&str>,
 ) -> Result<(), Error> {
-    store.own(cluster, &format!("schema:{name}"), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &format!("schema:{name}"), || Ok(OriginalState::Nothing))?;
     let mut connection = require_connection()?;
     connection.query_drop(create_schema(name, charset, collation)).map_err(sql_error)?;
     // In an existing schema, this affects only tables that are created later.
@@ -104,7 +104,7 @@ pub fn observe_writer_table() -> Result<Difference, Error> {
 }
 
 pub fn apply_writer_table(store: &Store, cluster: &str) -> Result<(), Error> {
-    store.own(cluster, "table:quorate.writer", || Ok(Before::Nothing))?;
+    store.record_original(cluster, "table:quorate.writer", || Ok(OriginalState::Nothing))?;
     let mut connection = require_connection()?;
     writer_table(0).into_iter().try_for_each(|statement| connection.query_drop(statement)).map_err(sql_error)
 }
@@ -284,7 +284,7 @@ pub fn apply_account(
     auth: &SqlAuth,
     (grants, within): (&[Grant], Option<&[String]>),
 ) -> Result<(), Error> {
-    store.own(cluster, &format!("account:{user}@{host}"), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &format!("account:{user}@{host}"), || Ok(OriginalState::Nothing))?;
     let (plugin, hash) = auth_clause(auth)?;
     let account = format!("{}@{}", quoted_string(user), quoted_string(host));
     let using = if hash.is_empty() { String::new() } else { format!(" USING {}", quoted_string(&hash)) };

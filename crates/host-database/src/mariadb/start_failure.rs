@@ -24,11 +24,12 @@ const START_MARKER: &str = " as process ";
 
 /// The error from the last start of the unit's server, if one is known.
 pub fn start_error(unit: &str) -> Option<String> {
-    let shown = command::run("systemctl", &["show", "-p", "InvocationID,Result", "--", unit], command::SHORT).ok()?;
+    let shown =
+        command::run("systemctl", &["show", "-p", "InvocationID,Result", "--", unit], command::DEFAULT_TIMEOUT).ok()?;
     let property = |name: &str| shown.stdout.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('='));
     let start = format!("_SYSTEMD_INVOCATION_ID={}", property("InvocationID").filter(|id| !id.is_empty())?);
     let journal = ["--no-pager", "-q", "-o", "cat", "-n", JOURNAL_LINES, &start];
-    let journal = command::run("journalctl", &journal, command::SHORT).map(|o| o.stdout).unwrap_or_default();
+    let journal = command::run("journalctl", &journal, command::DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default();
     let message = error_in(&journal).or_else(|| error_in(&log_file_tail()?)).or_else(|| {
         let last = journal.lines().rfind(|l| !l.trim().is_empty()).map(net::sanitize_line);
         // The server was killed from outside, for example by the OOM killer.

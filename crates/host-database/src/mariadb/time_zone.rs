@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use host_system::command;
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use time::OffsetDateTime;
 use tz::TimeZone;
 use wire::database::time_zone::{DROP_IN, OFFSETS, SETTING, UTC, ZONEINFO, Zone, ZoneFacts};
@@ -47,7 +47,7 @@ pub fn facts() -> ZoneFacts {
 
 /// The zone in which a server without [`DROP_IN`] starts.
 fn configured(host: &str) -> String {
-    let shown = command::run("systemctl", &["show", "-p", "Environment,RootDirectory", UNIT], command::SHORT);
+    let shown = command::run("systemctl", &["show", "-p", "Environment,RootDirectory", UNIT], command::DEFAULT_TIMEOUT);
     let shown = shown.map(|output| output.stdout).unwrap_or_default();
     let own = shown.split_whitespace().find_map(|word| word.trim_start_matches("Environment=").strip_prefix("TZ="));
     // Units from before the drop-in see no zone files in an image.
@@ -89,7 +89,7 @@ fn server_offsets(instants: &[i64]) -> Option<Vec<i32>> {
     let offset = |at: &i64| format!("TIMESTAMPDIFF(SECOND, '1970-01-01', FROM_UNIXTIME({at})) - {at}");
     let list = instants.iter().map(offset).collect::<Vec<_>>().join(", ");
     let query = format!("SET STATEMENT time_zone = 'SYSTEM' FOR SELECT CONCAT_WS(' ', {list})");
-    let row: String = Session::open(2 * LIMIT).ok()?.first(&query).ok()??;
+    let row: String = Session::open(2 * PROBE_TIMEOUT).ok()?.first(&query).ok()??;
     row.split(' ').map(|offset| offset.parse().ok()).collect()
 }
 
@@ -129,7 +129,7 @@ pub fn probe() -> ProbeResult {
         format!("TIME_FORMAT(TIMEDIFF(CONVERT_TZ({at}, '+00:00', @@GLOBAL.time_zone), {at}), '%H:%i')")
     });
     let query = format!("SELECT CONCAT_WS(' ', {january}, {july})");
-    let Ok(Some(row)) = Session::open(LIMIT).and_then(|mut session| session.first::<String>(&query)) else {
+    let Ok(Some(row)) = Session::open(PROBE_TIMEOUT).and_then(|mut session| session.first::<String>(&query)) else {
         return ProbeResult::good();
     };
     let mut offsets: Vec<_> = row.split(' ').map(|offset| format!("UTC+{offset}").replace("+-", "-")).collect();

@@ -5,7 +5,7 @@ use std::fs;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use net::http::{client, direct_config};
-use net::probes::LIMIT;
+use net::probes::PROBE_TIMEOUT;
 use secret::Secret;
 use serde_json::{Value, json};
 use ureq::http::{Method, Request};
@@ -91,7 +91,7 @@ impl<'a> Admin<'a> {
             .header("authorization", format!("Basic {credentials}"))
             .body(body.unwrap_or_default())
             .map_err(failed)?;
-        let mut response = client(direct_config(LIMIT).build()).run(request).map_err(failed)?;
+        let mut response = client(direct_config(PROBE_TIMEOUT).build()).run(request).map_err(failed)?;
         let text = response.body_mut().with_config().limit(MAX_BODY).read_to_string().map_err(failed)?;
         match response.status().as_u16() {
             200..300 => Ok(serde_json::from_str(&text).unwrap_or_default()),

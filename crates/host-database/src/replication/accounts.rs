@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use components::agent_config::Reserve;
+use components::agent_config::ReservedAccess;
 use wire::database::replication::AGENT_ACCOUNT;
 
 use super::{Site, binary_log};
@@ -28,7 +28,7 @@ const CANARY: &str =
     "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME = 'canary'";
 
 /// Creates the missing accounts and the heartbeat table. Only for the primary, because the statements are logged.
-pub fn provide(site: &Site) -> Result<(), SessionError> {
+pub fn ensure_accounts(site: &Site) -> Result<(), SessionError> {
     let mut session = Session::open(QUERY_TIMEOUT)?;
     let known: Vec<String> = session
         .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA)))?;
@@ -80,8 +80,8 @@ fn account(address: IpAddr) -> [String; 2] {
 }
 
 /// The login that a replica uses at its source, from a row of `SHOW SLAVE STATUS`.
-pub fn source_login(source: &BTreeMap<String, String>) -> Option<Reserve> {
-    Some(Reserve {
+pub fn source_login(source: &BTreeMap<String, String>) -> Option<ReservedAccess> {
+    Some(ReservedAccess {
         address: SocketAddr::new(source.get("master_host")?.parse().ok()?, source.get("master_port")?.parse().ok()?),
         account: source.get("master_user")?.clone(),
         ca: source.get("master_ssl_ca_file")?.into(),

@@ -12,10 +12,10 @@ const MOVING_FILE: &str = "/run/quorate/moving-addresses.json";
 /// its clients would never learn that their connections are lost.
 pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     let before: Vec<Vip> = json_file::read(MOVING_FILE).unwrap_or_default();
-    for vip in before.iter().filter(|vip| wanted.iter().all(|w| w.address != vip.address) && vip.held()) {
+    for vip in before.iter().filter(|vip| wanted.iter().all(|w| w.address != vip.address) && vip.is_held()) {
         gate.refuse_at(vip.address)?;
         host_system::network::close_connections_to(vip.address)?;
-        vip.leave()?;
+        vip.release()?;
     }
     let moving = if wanted.len() > 1 { wanted } else { &[] };
     if moving == before {
@@ -25,12 +25,12 @@ pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
 }
 
 /// Releases the address, if this host holds it. The gate then rejects connections to it that still arrive here.
-pub fn withdraw(vip: &Vip, gate: &Gate) -> Result<(), Error> {
-    if !vip.held() {
+pub fn release_address(vip: &Vip, gate: &Gate) -> Result<(), Error> {
+    if !vip.is_held() {
         return Ok(());
     }
     if let Err(error) = gate.refuse_at(vip.address) {
         tracing::warn!(%error, "cannot reject connections to the virtual IP; clients will take longer to reconnect");
     }
-    vip.leave()
+    vip.release()
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use failover::Position;
 use host_system::Error;
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use mysql::prelude::Queryable;
 use wire::Note;
 
@@ -30,7 +30,7 @@ pub(super) fn run(data: &Path) -> Result<(), Error> {
     let Some(gtid) = divergence::unaudited_errant(data) else { return Ok(()) };
     let harmless = discard_harmless(&mut session, &gtid.parse().unwrap_or_default())?;
     if harmless {
-        notice_repair(Some(COMPONENT), Note::new("history-errant-discarded").with("gtid", gtid));
+        record_repair(Some(COMPONENT), Note::new("history-errant-discarded").with("gtid", gtid));
     }
     divergence::resolve_errant(data, harmless)
 }

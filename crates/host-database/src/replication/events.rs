@@ -228,7 +228,7 @@ fn store_state(session: &mut Session, event: &Event) -> Result<(), SessionError>
 /// created here so that the writer takes them over.
 pub fn hand_over(session: &mut Session) -> Result<(), SessionError> {
     // Until a writer has created the state table, the events keep running here.
-    if remember(session)? { rest(session) } else { Ok(()) }
+    if remember(session)? { stop_scheduler(session) } else { Ok(()) }
 }
 
 /// Stores the states of this server's own events for the next primary. Returns whether the state table exists.
@@ -243,7 +243,7 @@ pub fn remember(session: &mut Session) -> Result<bool, SessionError> {
 }
 
 /// Stops the event scheduler, on a server that is not the primary.
-pub fn rest(session: &mut Session) -> Result<(), SessionError> {
+pub fn stop_scheduler(session: &mut Session) -> Result<(), SessionError> {
     if session.first::<String>("SELECT @@GLOBAL.event_scheduler")?.is_some_and(|s| s == "ON") {
         session.change("SET GLOBAL event_scheduler = OFF")?;
     }

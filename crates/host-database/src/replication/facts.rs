@@ -18,7 +18,7 @@ const LOGS: &str = "mariadb-bin.index";
 pub fn facts() -> ReplicaFacts {
     let schemas = foreign_schemas();
     // The agent gives every data directory an identity, but only data from a primary has the heartbeat table.
-    let (data, agent) = (data_file_exists(DATA_FILE) && opened(), agent::status().ok());
+    let (data, agent) = (data_file_exists(DATA_FILE) && has_had_primary(), agent::status().ok());
     let down = !agent.as_ref().is_some_and(|agent| agent.server.up);
     ReplicaFacts { data, foreign_schemas: schemas, agent, log: if data && down { logged_position() } else { None } }
 }
@@ -38,7 +38,7 @@ fn logged_position() -> Option<u64> {
 }
 
 /// Whether this data has ever been served by a primary.
-pub fn opened() -> bool {
+pub fn has_had_primary() -> bool {
     data_file_exists(CANARY)
 }
 

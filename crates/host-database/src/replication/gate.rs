@@ -45,11 +45,11 @@ impl Gate {
     /// Admits clients until the deadline, and stops rejecting released virtual IPs. Returns `false`, with the gate
     /// closed, if the deadline passed before the change took effect.
     pub fn open(&self, until: Duration) -> Result<bool, Error> {
-        self.open_until(until, &[Change::Empty { set: "yielded" }, Change::Empty { set: "yielded6" }])
+        self.open_until(until, &[Change::Flush { set: "yielded" }, Change::Flush { set: "yielded6" }])
     }
 
     /// Like [`Self::open`], but keeps rejecting a released virtual IP, which belongs to another host.
-    pub fn lend(&self, until: Duration) -> Result<bool, Error> {
+    pub fn open_without_address(&self, until: Duration) -> Result<bool, Error> {
         self.open_until(until, &[])
     }
 
@@ -68,7 +68,7 @@ impl Gate {
 
     /// Blocks clients.
     pub fn shut(&self) -> Result<(), Error> {
-        change(&[Change::Empty { set: "open" }])
+        change(&[Change::Flush { set: "open" }])
     }
 
     /// Shuts clients out and resets their connections. A killed server can take longer to exit than its virtual IP lasts,
@@ -82,7 +82,7 @@ impl Gate {
 
     /// Temporarily rejects connections to an address that this host is about to release.
     pub fn refuse_at(&self, address: IpAddr) -> Result<(), Error> {
-        change(&[Change::Put {
+        change(&[Change::Add {
             set: set_of("yielded", address),
             key: key(address),
             life: Some(ADDRESS_REJECT_DURATION),
@@ -100,12 +100,12 @@ impl Gate {
     /// The close of the old connection must still reach the source, or the source hangs when the replica reconnects
     /// (see [`close_stale_connections`](super::end_stale)).
     pub fn block_source(&self, source: IpAddr) -> Result<(), Error> {
-        change(&[Change::Put { set: set_of("forsaken", source), key: key(source), life: Some(SOURCE_BLOCK_DURATION) }])
+        change(&[Change::Add { set: set_of("forsaken", source), key: key(source), life: Some(SOURCE_BLOCK_DURATION) }])
     }
 
     /// Reverts [`Self::block_source`] for all sources.
     pub fn unblock_sources(&self) -> Result<(), Error> {
-        change(&[Change::Empty { set: "forsaken" }, Change::Empty { set: "forsaken6" }])
+        change(&[Change::Flush { set: "forsaken" }, Change::Flush { set: "forsaken6" }])
     }
 
     fn rules(&self) -> String {
@@ -149,14 +149,14 @@ add rule inet {GATE} passing tcp dport {port} ip6 daddr @yielded6 reject with tc
     /// Adding an existing element keeps its old expiry, so it is deleted and added again in one transaction.
     fn open_changes(&self, left: Duration) -> [Change<'static>; 3] {
         let key = || self.port.to_be_bytes().to_vec();
-        let new = Change::Put { set: "open", key: key(), life: Some(left) };
-        [new.clone(), Change::Take { set: "open", key: key() }, new]
+        let new = Change::Add { set: "open", key: key(), life: Some(left) };
+        [new.clone(), Change::Delete { set: "open", key: key() }, new]
     }
 }
 
 fn admit_changes(replicas: &[IpAddr]) -> Vec<Change<'static>> {
-    let mut changes = vec![Change::Empty { set: "replicas" }, Change::Empty { set: "replicas6" }];
-    let member = |r: &IpAddr| Change::Put { set: set_of("replicas", *r), key: key(*r), life: None };
+    let mut changes = vec![Change::Flush { set: "replicas" }, Change::Flush { set: "replicas6" }];
+    let member = |r: &IpAddr| Change::Add { set: set_of("replicas", *r), key: key(*r), life: None };
     changes.extend(replicas.iter().map(member));
     changes
 }
@@ -215,17 +215,17 @@ mod tests {
         let [first, taken, last] = GATE.open_changes(Duration::from_millis(3500));
         let key = vec![0x0c, 0xea];
         let life = Some(Duration::from_millis(3500));
-        assert_eq!(first, Change::Put { set: "open", key: key.clone(), life });
-        assert_eq!((last, taken), (first, Change::Take { set: "open", key }));
+        assert_eq!(first, Change::Add { set: "open", key: key.clone(), life });
+        assert_eq!((last, taken), (first, Change::Delete { set: "open", key }));
     }
 
     #[test]
     fn exactly_the_named_replicas_are_admitted() {
         let changes = admit_changes(&["10.0.0.2".parse().unwrap(), "fd00::3".parse().unwrap()]);
-        let empty = |set| Change::Empty { set };
+        let empty = |set| Change::Flush { set };
         assert_eq!(changes[..2], [empty("replicas"), empty("replicas6")]);
-        assert_eq!(changes[2], Change::Put { set: "replicas", key: vec![10, 0, 0, 2], life: None });
-        assert!(matches!(&changes[3], Change::Put { set: "replicas6", key, life: None } if key.len() == 16));
+        assert_eq!(changes[2], Change::Add { set: "replicas", key: vec![10, 0, 0, 2], life: None });
+        assert!(matches!(&changes[3], Change::Add { set: "replicas6", key, life: None } if key.len() == 16));
     }
 
     #[test]

@@ -18,7 +18,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Hands this host's roles over if the host is shutting down and another one can take them. systemd bounds the wait.
 pub fn before_shutdown() -> Result<(), Error> {
-    let stopping = command::run("systemctl", &["is-system-running"], command::SHORT)?.stdout.trim() == "stopping";
+    let stopping =
+        command::run("systemctl", &["is-system-running"], command::DEFAULT_TIMEOUT)?.stdout.trim() == "stopping";
     let Ok(status) = agent::status() else { return Ok(()) };
     let Some(record) = status.record.filter(|record| !record.sync.is_empty()) else { return Ok(()) };
     let is_pinned = record.paused && record.primary == status.host;
@@ -31,7 +32,7 @@ pub(super) fn release_roles() -> Result<(), Error> {
     let mut handed_over = false;
     let mut last: Option<Note> = None;
     loop {
-        match agent::ask(&AgentRequest::Rest {}) {
+        match agent::send_request(&AgentRequest::Rest {}) {
             Ok(AgentReply::Accepted) => return Ok(()),
             Ok(AgentReply::Refused(why)) if STOP_REFUSALS.contains(&why.code.as_str()) => last = Some(why),
             // A missed reply does not cancel an earlier refusal.
@@ -64,7 +65,7 @@ fn hand_over() -> Result<(), Error> {
         return Ok(());
     }
     let refused = |note: Note| Error::Noted(note.with("host", &status.host));
-    match agent::ask(&AgentRequest::Switchover { to: None }) {
+    match agent::send_request(&AgentRequest::Switchover { to: None }) {
         Ok(AgentReply::Refused(why)) => {
             return Err(refused(Note::new("replication-handover-refused").with_note("why", &why)));
         }

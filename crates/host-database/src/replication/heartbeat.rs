@@ -27,7 +27,7 @@ pub enum Beat {
 
 /// Writes a heartbeat, and returns when it was acknowledged.
 pub fn beat(site: &Site, persistent: &mut Option<Session>) -> Beat {
-    let outcome = Session::kept(persistent, QUERY_TIMEOUT).and_then(|session| {
+    let outcome = Session::reuse_or_open(persistent, QUERY_TIMEOUT).and_then(|session| {
         let written = match write(session, &site.me) {
             Err(SessionError::Missing(_)) => create_tables(session, site).and_then(|()| write(session, &site.me)),
             written => written,
@@ -67,7 +67,7 @@ fn write(session: &mut Session, host: &str) -> Result<(), SessionError> {
 
 fn create_tables(session: &mut Session, site: &Site) -> Result<(), SessionError> {
     session.change("ROLLBACK")?;
-    accounts::provide(site)?;
+    accounts::ensure_accounts(site)?;
     session
         .change("CREATE TABLE IF NOT EXISTS quorate.log_chain (link BIGINT UNSIGNED PRIMARY KEY) ENGINE=InnoDB")
         .map(drop)
@@ -75,7 +75,7 @@ fn create_tables(session: &mut Session, site: &Site) -> Result<(), SessionError>
 
 fn classify(error: SessionError) -> Beat {
     match error {
-        SessionError::Silent(_) => Beat::Failed,
+        SessionError::Unresponsive(_) => Beat::Failed,
         SessionError::Refused(error) if error.code == code::LOCK_WAIT_TIMEOUT => Beat::Locked,
         SessionError::Refused(error) if STORAGE_ERRORS.contains(&error.code) => Beat::Failed,
         other => Beat::Rejected(net::sanitize_line(&other.to_string())),
@@ -91,7 +91,7 @@ mod tests {
         let refused = |code, message: &str| classify(SessionError::refused(code, message));
         assert_eq!(refused(1205, "Lock wait timeout exceeded"), Beat::Locked);
         assert_eq!(refused(1030, "Got error 5 from storage engine"), Beat::Failed);
-        assert_eq!(classify(SessionError::Silent("no answer in time".into())), Beat::Failed);
+        assert_eq!(classify(SessionError::Unresponsive("no answer in time".into())), Beat::Failed);
         assert!(matches!(refused(1792, "Cannot execute statement in a READ ONLY transaction"), Beat::Rejected(_)));
         assert!(matches!(classify(SessionError::TooMany), Beat::Rejected(_)));
     }

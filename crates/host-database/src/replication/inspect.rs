@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use failover::{BinaryLog, LocalState, Position, Server, Source, Up};
+use failover::{BinaryLog, LocalState, Position, Server, ServerStatus, Source};
 use host_system::{Error, clock, disk, processes, systemd};
 use wire::Note;
 use wire::database::replication::{FILTERED, WAS_FILTERED};
@@ -71,7 +71,7 @@ impl Inspector {
                 (found.lag, found.halted) = (read.lag(&up), read.halted(&self.site, &up));
                 found.local.server = Server::Up(Box::new(up));
             }
-            Err(error) => (found.local.server, found.refuses_sessions) = (Server::Silent, !error.is_timeout()),
+            Err(error) => (found.local.server, found.refuses_sessions) = (Server::Unresponsive, !error.is_timeout()),
         }
         found
     }
@@ -81,23 +81,23 @@ impl Inspector {
         blocker::find(self.session.as_mut()?).inspect_err(|_| self.session = None).ok()?
     }
 
-    fn query(&mut self) -> Result<(RawStatus, Up), SessionError> {
-        let restarted = || SessionError::Silent("the server restarted during the health check".to_owned());
+    fn query(&mut self) -> Result<(RawStatus, ServerStatus), SessionError> {
+        let restarted = || SessionError::Unresponsive("the server restarted during the health check".to_owned());
         // Restored only on success, because a response may still be on its way after an error.
         let mut kept = self.session.take();
-        let session = Session::kept(&mut kept, QUERY_TIMEOUT)?;
+        let session = Session::reuse_or_open(&mut kept, QUERY_TIMEOUT)?;
         let instance = instance::current_id(&self.site.unit).ok_or_else(restarted)?;
         let read = read(session)?;
         if let Err(error) = read.record_suspicions(&self.site.data_dir) {
             tracing::warn!(%error, "cannot record that the replica may have diverged");
         }
-        let unparsed = || SessionError::Silent("cannot parse the server's responses".to_owned());
+        let unparsed = || SessionError::Unresponsive("cannot parse the server's responses".to_owned());
         let mut up = read.evaluate(&self.site, instance).ok_or_else(unparsed)?;
         // Following the primary again starts a new relay log, and fetches what the deleted one held.
         if let Some(source) = up.source.as_mut().filter(|source| source.sql && source.io) {
             source.sql = !log_files::lacks_relay_log(&self.site.data_dir);
         }
-        up.out_of_space = disk::full(&self.site.data_dir);
+        up.out_of_space = disk::is_full(&self.site.data_dir);
         up.settings_changed =
             self.settings.have_changed(session, read.role())? || log_files::need_repair(&self.site.data_dir);
         // After the position, so that an intact log vouches for every commit up to it.
@@ -108,7 +108,7 @@ impl Inspector {
         Ok((read, up))
     }
 
-    fn track_applier(&self, read: &RawStatus, up: &Up) {
+    fn track_applier(&self, read: &RawStatus, up: &ServerStatus) {
         // A log that is off has gaps although nothing was skipped, and the audit of an errant transaction may reset it.
         let is_tracked = up.source.is_some() && up.log == BinaryLog::Complete && read.errant_transaction().is_none();
         let current = systemd::invocation(&self.site.unit).zip(read.applied()).filter(|_| is_tracked);
@@ -125,7 +125,7 @@ impl Inspector {
     }
 
     /// Like the binary log, it stays off until the server restarts. Attempts to restart replication erase the error, or hang.
-    fn has_relay_failed(&mut self, read: &RawStatus, up: &Up) -> bool {
+    fn has_relay_failed(&mut self, read: &RawStatus, up: &ServerStatus) -> bool {
         let has = |(name, value): (&str, &str)| {
             read.source.as_ref().and_then(|it| it.get(name)).is_some_and(|it| it == value)
         };
@@ -138,7 +138,7 @@ impl Inspector {
         self.relay_failed.is_some()
     }
 
-    fn log(&mut self, session: &mut Session, up: &Up) -> Result<BinaryLog, SessionError> {
+    fn log(&mut self, session: &mut Session, up: &ServerStatus) -> Result<BinaryLog, SessionError> {
         self.filtered.take_if(|(instance, _)| *instance != up.instance);
         if self.filtered.is_none() && up.waiting == 0 {
             self.filtered = Some((up.instance.clone(), binary_log::is_filtered(session)?));
@@ -244,7 +244,7 @@ impl RawStatus {
         Some(format!("{domain}-{own}-{}", gtid.sequence))
     }
 
-    fn halted(&self, site: &Site, up: &Up) -> Option<Note> {
+    fn halted(&self, site: &Site, up: &ServerStatus) -> Option<Note> {
         let status = self.source.as_ref()?;
         if let Some(filter) = filter::find(status) {
             return Some(Note::new(FILTERED).with("filter", filter));
@@ -266,7 +266,7 @@ impl RawStatus {
         Some(Note::new("replication-apply-fails").with("host", &site.me).with("error", net::sanitize_line(error)))
     }
 
-    fn lag(&self, up: &Up) -> Option<Duration> {
+    fn lag(&self, up: &ServerStatus) -> Option<Duration> {
         let status = self.source.as_ref()?;
         let source = up.source.as_ref()?;
         // A connected I/O thread has heard from the source within `slave_net_timeout`.
@@ -279,7 +279,7 @@ impl RawStatus {
         status.get("seconds_behind_master")?.parse().ok().map(Duration::from_secs)
     }
 
-    fn evaluate(&self, site: &Site, instance: String) -> Option<Up> {
+    fn evaluate(&self, site: &Site, instance: String) -> Option<ServerStatus> {
         let variable = |name: &str| self.variables.get(name).map(String::as_str);
         let position = |text: Option<&str>| text.unwrap_or_default().parse::<Position>().ok();
         let status = |name: &str| self.status.get(&format!("rpl_semi_sync_{name}")).map(String::as_str);
@@ -289,7 +289,7 @@ impl RawStatus {
         let written = position(variable("gtid_binlog_pos"))?.max_per_domain(&position(variable("gtid_slave_pos"))?);
         // Commits then skip the wait, although the status can stay on.
         let bypasses = variable("waits_alone") == Some("0") && count("master_clients") == 0;
-        Some(Up {
+        Some(ServerStatus {
             instance,
             writable: variable("read_only").is_some_and(takes_writes),
             source: self.source.as_ref().and_then(|s| source(site, s, &self.applied()?)),
@@ -302,7 +302,7 @@ impl RawStatus {
             acknowledged: count("master_yes_tx"),
             fallbacks: count("master_no_times"),
             foreign_replica: self.foreign_replica,
-            ..Up::default()
+            ..ServerStatus::default()
         })
     }
 }
@@ -446,7 +446,7 @@ mod tests {
                 ..RawStatus::default()
             };
             let applies = read.evaluate(&site(), "i".into()).unwrap().source.unwrap().sql;
-            (applies, read.halted(&site(), &Up::default()).map(|note| note.to_string()).unwrap_or_default())
+            (applies, read.halted(&site(), &ServerStatus::default()).map(|note| note.to_string()).unwrap_or_default())
         };
         assert_eq!(seen("Yes", ("replicate_do_db", "")), (true, String::new()));
         assert_eq!(

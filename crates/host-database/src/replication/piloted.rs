@@ -7,7 +7,7 @@ use std::path::Path;
 use host_system::mounts::unmounted;
 use host_system::procfs::Process;
 use host_system::resources::{change, differs, unit};
-use host_system::store::{Before, Store};
+use host_system::store::{OriginalState, Store};
 use host_system::{Error, procfs, systemd};
 use wire::database::replication::{AgentReply, AgentRequest, DATA_FILE, MemberState};
 use wire::{Difference, Note, UnitEffect};
@@ -27,8 +27,8 @@ pub fn observe(store: &Store, name: &str) -> Result<Difference, Error> {
     if !unit::runs(&unit.active) {
         changes.push(change("active", &unit.active, "active"));
     }
-    if let Some(effect) = store.debts()?.get(name) {
-        changes.push(change("owes", unit::word(*effect), ""));
+    if let Some(effect) = store.pending_effects()?.get(name) {
+        changes.push(change("owes", unit::effect_name(*effect), ""));
     }
     if has_new_disk(store, name)? {
         changes.push(change("data", "none", "a copy of the primary's"));
@@ -48,7 +48,9 @@ fn has_new_disk(store: &Store, name: &str) -> Result<bool, Error> {
 /// Records ownership of a server that is already in its desired state, because the agent started it in an interrupted
 /// run.
 pub fn adopt(store: &Store, cluster: &str, name: &str, address: Option<&str>) -> Result<(), Error> {
-    store.own(cluster, &format!("unit:{name}"), || Ok(Before::Unit { enabled: false, active: false }))?;
+    store.record_original(cluster, &format!("unit:{name}"), || {
+        Ok(OriginalState::Unit { enabled: false, active: false })
+    })?;
     own_gate_and_address(store, cluster, address)
 }
 
@@ -62,22 +64,22 @@ pub fn adopt_unrecorded(store: &Store, cluster: &str) -> Result<(), Error> {
         own_gate_and_address(store, cluster, Some(&format!("{}/{}", vip.address, vip.prefix)))?;
     }
     let noted = store.owns(&format!("unit:{UNIT}"))?;
-    if noted || !is_piloted(UNIT) || !unit::runs(&systemd::unit(UNIT).active) {
+    if noted || !is_agent_managed(UNIT) || !unit::runs(&systemd::unit(UNIT).active) {
         return Ok(());
     }
     adopt(store, cluster, UNIT, None)
 }
 
 /// Whether the agent has started this unit's server. It may have done so before the unit's earlier state was recorded.
-pub fn is_piloted(name: &str) -> bool {
+pub fn is_agent_managed(name: &str) -> bool {
     name == UNIT && Path::new(DATA).join(DATA_FILE).exists()
 }
 
 /// Records ownership of the gate and the virtual IP, which the agent creates.
 fn own_gate_and_address(store: &Store, cluster: &str, address: Option<&str>) -> Result<(), Error> {
-    store.own(cluster, "gate:database", || Ok(Before::Nothing))?;
+    store.record_original(cluster, "gate:database", || Ok(OriginalState::Nothing))?;
     match address {
-        Some(address) => store.own(cluster, &format!("address:{address}"), || Ok(Before::Nothing)),
+        Some(address) => store.record_original(cluster, &format!("address:{address}"), || Ok(OriginalState::Nothing)),
         None => Ok(()),
     }
 }
@@ -91,7 +93,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
     }
     unit::take_over(store, cluster, name)?;
     own_gate_and_address(store, cluster, address)?;
-    let owes = store.debts()?.get(name).copied();
+    let owes = store.pending_effects()?.get(name).copied();
     if unit::runs(&before.active) {
         if !ours {
             stop(name)?;
@@ -102,11 +104,11 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
             mariadb::systemctl("reload", name)?;
         }
     } else if has_new_disk(store, name)?
-        && let Ok(AgentReply::Refused(why)) = agent::ask(&AgentRequest::Rebuild {})
+        && let Ok(AgentReply::Refused(why)) = agent::send_request(&AgentRequest::Rebuild {})
     {
         return Err(Error::Noted(why));
     }
-    store.settle(name)
+    store.clear_pending_effect(name)
 }
 
 /// Stops the running server. The agent restarts it as soon as its last process has exited, possibly before systemd
@@ -114,7 +116,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
 fn stop(name: &str) -> Result<(), Error> {
     let before = procfs::processes(name)?;
     match mariadb::systemctl("stop", name) {
-        Err(_) if !before.is_empty() && before.iter().all(Process::gone) => Ok(()),
+        Err(_) if !before.is_empty() && before.iter().all(Process::has_exited) => Ok(()),
         done => done,
     }
 }
@@ -122,14 +124,14 @@ fn stop(name: &str) -> Result<(), Error> {
 /// Fails if the local server is replicated and is not the writable primary. Root bypasses `read_only`, and an errant
 /// transaction would break the replica's replication.
 pub fn require_primary() -> Result<(), Error> {
-    if !is_piloted(UNIT) {
+    if !is_agent_managed(UNIT) {
         return Ok(());
     }
     match agent::status() {
         Ok(status) if status.state == MemberState::Primary && status.server.writable => Ok(()),
         Ok(status) => {
             let leader = status.leader.unwrap_or_else(|| "-".to_owned());
-            Err(Error::Noted(Note::elsewhere(&leader)))
+            Err(Error::Noted(Note::not_primary(&leader)))
         }
         Err(silent) => Err(Error::Noted(Note::new("replication-agent-silent").with("error", silent))),
     }

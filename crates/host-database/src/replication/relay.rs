@@ -9,7 +9,7 @@ use std::time::Duration;
 use std::{fs, io};
 
 use failover::Position;
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use host_system::{Error, clock, store};
 use wire::Note;
 
@@ -88,7 +88,7 @@ pub(super) fn preserve(session: &mut Session, data: &Path) {
         log_names(&index)?.iter().try_for_each(|name| fs::hard_link(index.with_file_name(name), kept.join(name)))
     };
     match index_path(session).and_then(|index| link(index).map_err(Error::file("linking files in", &kept))) {
-        Ok(()) => notice_repair(Some(COMPONENT), Note::new("history-relay-log-kept").with("path", kept.display())),
+        Ok(()) => record_repair(Some(COMPONENT), Note::new("history-relay-log-kept").with("path", kept.display())),
         Err(error) => tracing::error!(%error, "cannot keep the relay log that was not applied"),
     }
 }

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use failover::{Position, Task};
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use host_system::tls::Trust;
 use host_system::{Error, clock, processes};
 
@@ -47,7 +47,7 @@ impl Tasks {
             Task::SemiReplica(on) => self.set_semi_sync_replica(*on),
             Task::SemiPrimary(on) => set_semi_sync_primary(*on),
             Task::Confirm(received) => confirm(received),
-            Task::Dismiss => end_sessions(&mut open()?),
+            Task::CloseSessions => end_sessions(&mut open()?),
             Task::Detach => self.detach(),
             Task::Writable { until } => self.writable(*until),
             Task::Quiesce => quiesce(),
@@ -102,7 +102,7 @@ impl Tasks {
         }
         if role == failover::Role::Primary {
             // Replicas cannot connect without their accounts. Later, creating them might have to wait for a replica.
-            accounts::provide(&self.site).map_err(sql_error)?;
+            accounts::ensure_accounts(&self.site).map_err(sql_error)?;
         }
         Ok(())
     }
@@ -141,7 +141,7 @@ impl Tasks {
         let delay =
             status(&mut session)?.and_then(|mut status| status.remove("sql_delay")).filter(|delay| delay != "0");
         instance::renew()?;
-        events::rest(&mut session).map_err(sql_error)?;
+        events::stop_scheduler(&mut session).map_err(sql_error)?;
         self.block_failed_source(&mut session);
         sql(&mut session, "STOP ALL SLAVES")?;
         self.gate.unblock_sources()?;
@@ -419,7 +419,7 @@ fn open_memory_tables() -> Result<(), Error> {
 fn quiesce() -> Result<(), Error> {
     let mut session = open()?;
     // An event that runs as root would bypass `read_only`.
-    events::rest(&mut session).map_err(sql_error)?;
+    events::stop_scheduler(&mut session).map_err(sql_error)?;
     end_sessions(&mut session)?;
     let mut session = Session::open(QUIESCE_TIMEOUT).map_err(sql_error)?;
     sql(&mut session, &format!("SET SESSION lock_wait_timeout = {}", QUIESCE_TIMEOUT.as_secs()))?;
@@ -437,7 +437,7 @@ fn end_sessions(session: &mut Session) -> Result<(), Error> {
         'Slave_SQL', 'Slave_worker')";
     let holder = blocker::lock_holder(session, "history-lock-holder-closed").ok().flatten();
     kill_sessions(session, others)?;
-    holder.into_iter().for_each(|note| notice_repair(Some(COMPONENT), note));
+    holder.into_iter().for_each(|note| record_repair(Some(COMPONENT), note));
     Ok(())
 }
 

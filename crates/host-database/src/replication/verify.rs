@@ -8,7 +8,7 @@ use std::path::Path;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use components::agent_config::Reserve;
+use components::agent_config::ReservedAccess;
 use host_system::Error;
 use wire::database::replication::Verification;
 
@@ -38,7 +38,7 @@ pub fn verify(data: &Path) -> Option<Verification> {
     Some(result)
 }
 
-fn current_source(replica: &mut Session) -> Option<Reserve> {
+fn current_source(replica: &mut Session) -> Option<ReservedAccess> {
     source_login(replica.named("SHOW SLAVE STATUS").ok()?.first()?)
 }
 
@@ -51,7 +51,7 @@ struct Comparison {
 }
 
 impl Comparison {
-    fn connect(mut replica: Session, source: &Reserve) -> Result<Self, SessionError> {
+    fn connect(mut replica: Session, source: &ReservedAccess) -> Result<Self, SessionError> {
         let mut primary = Session::open_reserved(source, TIMEOUT)?;
         checksum::prepare(&mut primary)?;
         checksum::prepare(&mut replica)?;
@@ -117,7 +117,7 @@ impl Comparison {
         for attempt in 0..ATTEMPTS {
             let expected: Checksum = self.primary.first(query)?;
             if !self.catch_up(CATCH_UP_TIMEOUT)? {
-                return Err(SessionError::Silent("the replica did not catch up with the primary".to_owned()));
+                return Err(SessionError::Unresponsive("the replica did not catch up with the primary".to_owned()));
             }
             if checksum::read(&mut self.replica, query)? == expected {
                 return Ok(Outcome::Identical);

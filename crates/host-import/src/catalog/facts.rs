@@ -20,8 +20,10 @@ pub(super) fn read(
     is_staged: bool,
 ) -> Result<TargetFacts, SessionError> {
     let variables = server::variables(session)?;
-    let disk =
-        variables.get("datadir").filter(|_| !is_staged).and_then(|path| host_system::disk::room(Path::new(path)));
+    let disk = variables
+        .get("datadir")
+        .filter(|_| !is_staged)
+        .and_then(|path| host_system::disk::usage_of_mount(Path::new(path)));
     let occupied_schemas = occupied(session, catalog)?;
     let replaces = options.replace && !occupied_schemas.is_empty();
     Ok(TargetFacts {

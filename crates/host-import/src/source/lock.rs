@@ -44,7 +44,7 @@ pub(super) fn globally<T>(
     match await_short_statements(monitor) {
         Ok(true) => hold(holder, monitor, "FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK", work),
         Ok(false) => Ok(Attempt::Blocked),
-        Err(cause @ SessionError::Silent(_)) => Err(error(cause)),
+        Err(cause @ SessionError::Unresponsive(_)) => Err(error(cause)),
         Err(cause) => Ok(Attempt::Refused(cause)),
     }
 }
@@ -89,7 +89,7 @@ fn hold<T>(
     });
     match locked {
         Some(Ok(_)) => {}
-        None | Some(Err(SessionError::Silent(_) | SessionError::Missing(_))) => return Ok(Attempt::Blocked),
+        None | Some(Err(SessionError::Unresponsive(_) | SessionError::Missing(_))) => return Ok(Attempt::Blocked),
         Some(Err(SessionError::Refused(why))) if CONTENTION.contains(&why.code) => {
             return Ok(Attempt::Blocked);
         }

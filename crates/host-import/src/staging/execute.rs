@@ -94,7 +94,7 @@ mod tests {
             (SessionError::Denied("the definer may not".into()), true),
             (SessionError::refused(1205, "lock wait"), false),
             (SessionError::refused(1927, "killed"), false),
-            (SessionError::Silent("reset".into()), false),
+            (SessionError::Unresponsive("reset".into()), false),
             (SessionError::NotPrepared, false),
         ] {
             assert_eq!(rejection(error.clone()).is_ok(), is_rejection, "{error}");

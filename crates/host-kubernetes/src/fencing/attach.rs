@@ -60,7 +60,7 @@ pub(crate) struct Attacher {
 impl Attacher {
     pub fn reconcile(&mut self, node: &Node) -> Result<(), Error> {
         // Volumes outlive the `storageClass` key.
-        if node.storage.is_none() && shared_mount::mounted().is_none() {
+        if node.storage.is_none() && shared_mount::mount_point().is_none() {
             return Ok(());
         }
         let api = api::node(None).map_err(Error::Noted)?;

@@ -72,7 +72,7 @@ pub(super) fn is_mount_of(id: &str, mount: &Mount) -> bool {
 /// The mounts of all processes. The kernel is queried, because a pod that was force-deleted can still be running.
 pub(super) fn all_mounts() -> Result<Vec<Mount>, Error> {
     let of_volume = |mount: &Mount| mount.root.to_string_lossy().contains(VOLUMES) || mount.source.contains(VOLUMES);
-    Ok(host_system::procfs::pids()?.flat_map(|pid| mounts::of(&pid.to_string())).filter(of_volume).collect())
+    Ok(host_system::procfs::pids()?.flat_map(|pid| mounts::of_process(&pid.to_string())).filter(of_volume).collect())
 }
 
 #[cfg(test)]

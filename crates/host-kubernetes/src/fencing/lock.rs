@@ -32,7 +32,7 @@ impl Lock {
     /// Has no effect if the lock was written after it was read.
     pub fn release(&self, api: &Api) -> Result<(), Note> {
         let options = json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "resourceVersion": self.version } });
-        api.ask("DELETE", &format!("{LOCKS}/{}", self.id), Some(("json", &options)), &[404, 409]).map(drop)
+        api.request("DELETE", &format!("{LOCKS}/{}", self.id), Some(("json", &options)), &[404, 409]).map(drop)
     }
 }
 
@@ -59,7 +59,8 @@ pub(super) fn all(api: &Api) -> Result<Vec<Lock>, Note> {
 
 pub(super) fn held_by(api: &Api, node: &str) -> Result<Vec<Lock>, Note> {
     // Nodes have no access until the namespace exists.
-    let list = api.ask("GET", &format!("{LOCKS}?labelSelector={HOLDER}%3D{node}"), None, &[403])?.unwrap_or_default();
+    let list =
+        api.request("GET", &format!("{LOCKS}?labelSelector={HOLDER}%3D{node}"), None, &[403])?.unwrap_or_default();
     Ok(items(&list["items"]).filter_map(Lock::parse).collect())
 }
 
@@ -69,12 +70,12 @@ pub(super) fn acquire(api: &Api, id: &str, node: &str, claim: &str) -> Result<bo
     let data = json!({ "claim": claim, "since": host_system::clock::now_ms().to_string() });
     let mut map = json!({ "metadata": { "name": id, "labels": { HOLDER: node } }, "data": data });
     match api.get(&path)? {
-        None => api.ask("POST", LOCKS, Some(("json", &map)), &[])?,
+        None => api.request("POST", LOCKS, Some(("json", &map)), &[])?,
         Some(present) if present["metadata"]["labels"][HOLDER] != node => return Ok(false),
         // A new version defeats an earlier release that timed out and may still arrive.
         Some(present) => {
             map["metadata"]["resourceVersion"] = present["metadata"]["resourceVersion"].clone();
-            api.ask("PUT", &path, Some(("json", &map)), &[])?
+            api.request("PUT", &path, Some(("json", &map)), &[])?
         }
     };
     Ok(true)

@@ -67,7 +67,7 @@ fn force_delete(api: &Api, pod: &Value) -> Result<(), Note> {
         // A StatefulSet's next pod has the same name.
         "preconditions": { "uid": pod["metadata"]["uid"] },
     });
-    api.ask("DELETE", &format!("/api/v1/namespaces/{namespace}/pods/{name}"), Some(("json", &options)), &[404, 409])
+    api.request("DELETE", &format!("/api/v1/namespaces/{namespace}/pods/{name}"), Some(("json", &options)), &[404, 409])
         .map(drop)
 }
 
@@ -90,7 +90,7 @@ pub(crate) fn readmit_returned() -> Result<(), Note> {
     for node in api.list(&format!("/api/v1/nodes?labelSelector={FENCED}&resourceVersion=0"))? {
         let [_, name] = name(&node);
         if is_ready(name, Some(&node)).is_ok() {
-            api.ask("PATCH", &node_path(name), Some(("merge-patch+json", &patch(&node, false))), &[404, 409])?;
+            api.request("PATCH", &node_path(name), Some(("merge-patch+json", &patch(&node, false))), &[404, 409])?;
         }
     }
     Ok(())

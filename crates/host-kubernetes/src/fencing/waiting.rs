@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use components::kubernetes::BALANCER;
 use net::kubernetes::Api;
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use serde_json::Value;
 use time::format_description::well_known::Rfc3339;
 use time::{Duration, OffsetDateTime};
@@ -22,7 +22,7 @@ const MAX_NORMAL_WAIT: Duration = Duration::seconds(60);
 
 /// Not ok if no API server responds. Has a note if pods are waiting, or are not being evicted from a lost node.
 pub(crate) fn probe() -> ProbeResult {
-    let found = api::admin(BALANCER, LIMIT).and_then(|api| {
+    let found = api::admin(BALANCER, PROBE_TIMEOUT).and_then(|api| {
         let nodes = api.list("/api/v1/nodes?resourceVersion=0")?;
         let Untainted { stalled, withheld } = eviction::untainted(&api, &nodes)?;
         let not_evicted = (!stalled.is_empty())

@@ -18,7 +18,7 @@ pub(super) fn field<'f>(form: &'f str, name: &str) -> Option<&'f str> {
 
 impl Account {
     pub(super) fn new(password: &str) -> Self {
-        Self { token: hash::of(format!("{UPLOADER}:{password}").as_bytes()) }
+        Self { token: hash::digest_bytes(format!("{UPLOADER}:{password}").as_bytes()) }
     }
 
     pub(super) fn token(&self) -> &str {
@@ -30,7 +30,7 @@ impl Account {
         let shown = match header.split_once(' ') {
             Some((scheme, token)) if scheme.eq_ignore_ascii_case("bearer") => Some(token.to_owned()),
             Some((scheme, login)) if scheme.eq_ignore_ascii_case("basic") => {
-                STANDARD.decode(login).ok().map(|login| hash::of(&login).hex().to_owned())
+                STANDARD.decode(login).ok().map(|login| hash::digest_bytes(&login).hex().to_owned())
             }
             _ => None,
         };
@@ -45,6 +45,6 @@ impl Account {
 
     /// Compares digests, so that the timing reveals nothing.
     fn has_token(&self, token: &str) -> bool {
-        hash::of(token.as_bytes()) == hash::of(self.token().as_bytes())
+        hash::digest_bytes(token.as_bytes()) == hash::digest_bytes(self.token().as_bytes())
     }
 }

@@ -26,7 +26,7 @@ pub(crate) fn read(file: &[u8]) -> Option<Uploads> {
     let (digest, list) = (file.get(..DIGITS)?, file.get(DIGITS + 1..)?);
     serde_json::from_slice(list)
         .ok()
-        .filter(|uploads| hash::of(list).hex().as_bytes() == digest && has_valid_names(uploads))
+        .filter(|uploads| hash::digest_bytes(list).hex().as_bytes() == digest && has_valid_names(uploads))
 }
 
 /// Whether every name is safe to use as a path.
@@ -137,7 +137,7 @@ impl Depot {
 
     fn merge(&self, lock: &File, own: Option<Uploads>, other: &Uploads) -> Result<(), Error> {
         let (is_whole, mut uploads) = (own.is_some(), own.unwrap_or_default());
-        let (changes, path) = (uploads.news(other), self.root.join(UPLOADS));
+        let (changes, path) = (uploads.newer_in(other), self.root.join(UPLOADS));
         if !is_whole || !changes.0.is_empty() {
             let former =
                 changes.0.iter().filter_map(|(name, upload)| uploads.0.insert(name.clone(), upload.clone())?.is);
@@ -146,7 +146,7 @@ impl Depot {
             // Sync the blobs' directory entries before the list refers to them.
             rustix::fs::syncfs(lock).map_err(|errno| Error::file("cannot write", &path)(errno.into()))?;
             let list = serde_json::to_vec(&uploads.without_old_tombstones()).unwrap_or_default();
-            replace(&path, &[hash::of(&list).hex().as_bytes(), b"\n", &list].concat(), 0o644)?;
+            replace(&path, &[hash::digest_bytes(&list).hex().as_bytes(), b"\n", &list].concat(), 0o644)?;
         }
         // Also relink known uploads: an earlier attempt may have stopped before their links.
         let named = other.0.keys().filter_map(|name| Some((name.clone(), uploads.0.get(name)?.clone())));

@@ -5,7 +5,7 @@ use std::fs;
 use std::io::Read;
 
 use net::hash;
-use net::oci::{self, Descriptor, LONGEST, LONGEST_LIST};
+use net::oci::{self, Descriptor, MAX_INDEX_BYTES, MAX_MANIFEST_BYTES};
 use net::registry::OFFER;
 use serde_json::json;
 use ureq::http::request::Parts;
@@ -116,7 +116,7 @@ impl Registry<'_> {
                 continue_upload(repository, self.depot.session(id)?, head, body)
             }
             ("PUT", _, Some((repository, "manifests", which))) => {
-                self.put(repository, which, &read_limited(body, LONGEST)?)
+                self.put(repository, which, &read_limited(body, MAX_MANIFEST_BYTES)?)
             }
             ("DELETE", _, Some((repository, "manifests", which))) => self.delete(repository, which),
             _ => Err(Refusal::unsupported("blobs are removed automatically when their manifests are deleted")),
@@ -177,7 +177,7 @@ impl Registry<'_> {
 
     fn put(&self, repository: &str, which: &str, bytes: &[u8]) -> Answer {
         self.require_writable()?;
-        let ((name, tag), top) = (Self::name(repository, which)?, hash::of(bytes));
+        let ((name, tag), top) = (Self::name(repository, which)?, hash::digest_bytes(bytes));
         if tag.is_none() && parse_digest(which)? != top {
             return Err(Refusal::new(
                 400,
@@ -192,7 +192,7 @@ impl Registry<'_> {
         let changes = listed.with(repository, tag, &is, self.now_ms);
         let names = listed.live().filter(|(name, _)| !changes.0.contains_key(*name)).count() + changes.0.len();
         // The other host must be able to read the whole list, also after one more.
-        if names > MAX_NAMES || self.depot.uploads_size() > LONGEST_LIST / 2 {
+        if names > MAX_NAMES || self.depot.uploads_size() > MAX_INDEX_BYTES / 2 {
             return Err(Refusal::denied(format!("the list of uploads is full, with {} names: delete some", names - 1)));
         }
         self.depot.hold(is.sizes.keys())?;
@@ -211,7 +211,7 @@ impl Registry<'_> {
                 return Ok(bytes.to_vec());
             }
             let file = fs::File::open(self.depot.blob(&manifest.digest)).ok();
-            let bytes = file.and_then(|mut file| read_limited(&mut file, LONGEST).ok());
+            let bytes = file.and_then(|mut file| read_limited(&mut file, MAX_MANIFEST_BYTES).ok());
             bytes.ok_or_else(|| Note::new(ABSENT).with("digest", &manifest.digest))
         };
         let walked = oci::walk_for(&Descriptor::new("", (top.clone(), bytes.len() as u64)), None, &mut read);
@@ -257,7 +257,7 @@ impl Registry<'_> {
     }
 
     fn accept_offer(&self, body: &mut dyn Read) -> Answer {
-        let changes = serde_json::from_slice(&read_limited(body, LONGEST_LIST)?).ok().filter(list::has_valid_names);
+        let changes = serde_json::from_slice(&read_limited(body, MAX_INDEX_BYTES)?).ok().filter(list::has_valid_names);
         let changes = changes.ok_or_else(|| Refusal::new(400, "MANIFEST_INVALID", "invalid list of uploads"))?;
         let blobs = changes.catalogue().sizes;
         self.depot.hold(blobs.keys())?;

@@ -30,7 +30,7 @@ impl Depot {
 
     /// Uploads leave a tenth of the disk free: the system or etcd may share it, and build pipelines run unattended.
     pub(super) fn require_upload_space(&self, bytes: u64) -> Result<(), Error> {
-        let needed = host_system::disk::room(&self.root)
+        let needed = host_system::disk::usage_of_mount(&self.root)
             .map_or(0, |disk| disk.size / 10)
             .max(RESERVED_SPACE)
             .saturating_add(bytes);
@@ -40,7 +40,7 @@ impl Depot {
     pub(super) fn begin(&self, now_ms: i64) -> Result<Session<'_>, Refusal> {
         static BEGUN: AtomicU64 = AtomicU64::new(0);
         let number = BEGUN.fetch_add(1, Ordering::Relaxed);
-        let id = hash::of(format!("{now_ms} {} {number}", std::process::id()).as_bytes());
+        let id = hash::digest_bytes(format!("{now_ms} {} {number}", std::process::id()).as_bytes());
         let path = self.sessions().join(id.hex());
         create_directory(&self.sessions())
             .and_then(|()| File::create_new(&path))

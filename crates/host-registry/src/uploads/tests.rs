@@ -38,7 +38,7 @@ impl Peer for Pair {
 }
 
 fn manifest(layer: &[u8]) -> Vec<u8> {
-    let blob = |bytes: &[u8]| json!({ "digest": hash::of(bytes), "size": bytes.len() });
+    let blob = |bytes: &[u8]| json!({ "digest": hash::digest_bytes(bytes), "size": bytes.len() });
     json!({ "schemaVersion": 2, "config": blob(b"{}"), "layers": [blob(layer)] }).to_string().into()
 }
 
@@ -77,7 +77,10 @@ impl Pair {
 
     fn upload(&self, which: &str, layer: &[u8]) -> u16 {
         for blob in [b"{}", layer] {
-            assert_eq!(self.status("POST", &format!("/v2/a/b/blobs/uploads/?digest={}", hash::of(blob)), blob), 201);
+            assert_eq!(
+                self.status("POST", &format!("/v2/a/b/blobs/uploads/?digest={}", hash::digest_bytes(blob)), blob),
+                201
+            );
         }
         self.status("PUT", &format!("/v2/a/b/manifests/{which}"), &manifest(layer))
     }
@@ -90,12 +93,12 @@ impl Pair {
 
     #[track_caller]
     fn assert_tag(&self, tag: &str, layer: Option<&[u8]>) {
-        let digest = layer.map(|layer| hash::of(&manifest(layer)).to_string());
+        let digest = layer.map(|layer| hash::digest_bytes(&manifest(layer)).to_string());
         assert_eq!(self.linked(&format!("tags/{tag}/current")), [digest.clone(), digest]);
     }
 
     fn have(&self, blob: &[u8]) -> [bool; 2] {
-        self.depots.each_ref().map(|depot| depot.blob(&hash::of(blob)).exists())
+        self.depots.each_ref().map(|depot| depot.blob(&hash::digest_bytes(blob)).exists())
     }
 
     fn a_day_later(&self) {
@@ -121,7 +124,7 @@ fn a_chunked_upload_resumes_after_a_broken_connection() {
     assert_eq!(header(&pair.at(0, "GET", &place, &[], b""), "range"), "0-4");
     let twice = pair.at(0, "PATCH", &place, &[("content-range", "3-5")], b"two");
     assert_eq!((twice.status().as_u16(), header(&twice, "range").as_str()), (416, "0-4"));
-    let digest = hash::of(b"onetwo");
+    let digest = hash::digest_bytes(b"onetwo");
     assert_eq!(pair.status("HEAD", &format!("/v2/a/blobs/{digest}"), b""), 404);
     assert_eq!(pair.status("PUT", &format!("{place}?x=1&digest=sha256%3A{}", digest.hex()), b"o"), 201);
     assert_eq!(header(&pair.at(0, "HEAD", &format!("/v2/a/blobs/{digest}"), &[], b""), "content-length"), "6");
@@ -160,13 +163,16 @@ fn an_image_is_on_both_hosts_or_on_neither_and_outlives_generations() {
 fn only_deleted_and_unreferenced_uploads_are_collected() {
     let pair = Pair::new();
     assert_eq!([pair.upload("1", b"one"), pair.upload("1", b"two"), pair.upload("2", b"first")], [201; 3]);
-    assert_eq!(pair.status("POST", &format!("/v2/a/blobs/uploads/?digest={}", hash::of(b"lone")), b"lone"), 201);
+    assert_eq!(
+        pair.status("POST", &format!("/v2/a/blobs/uploads/?digest={}", hash::digest_bytes(b"lone")), b"lone"),
+        201
+    );
     let begun = header(&pair.at(0, "POST", "/v2/a/blobs/uploads/", &[], b""), "location");
     pair.depots[0].collect_garbage([].into());
     assert!(pair.have(b"lone")[0], "its manifest may still come");
     put(&pair.depots[0], b"of a push");
     for layer in [&b"two"[..], b"first"] {
-        let digest = hash::of(&manifest(layer));
+        let digest = hash::digest_bytes(&manifest(layer));
         assert_eq!([(); 2].map(|()| pair.status("DELETE", &format!("/v2/a/b/manifests/{digest}"), b"")), [202, 404]);
         assert_eq!(pair.linked(&format!("revisions/sha256/{}", digest.hex())), [None, None]);
     }
@@ -182,13 +188,14 @@ fn only_deleted_and_unreferenced_uploads_are_collected() {
 fn a_tag_of_the_bundle_is_not_moved() {
     let pair = Pair::new();
     assert_eq!(pair.upload("1", b"uploaded"), 201);
-    let image = Image { manifest: hash::of(&manifest(b"signed")), platforms: vec![], layers: vec![] };
+    let image = Image { manifest: hash::digest_bytes(&manifest(b"signed")), platforms: vec![], layers: vec![] };
     let catalogue = Catalogue { images: [("a/b:1".to_owned(), image)].into(), ..Catalogue::default() };
     let bytes = serde_json::to_vec(&catalogue).unwrap();
     for depot in &pair.depots {
         let mut generation = next(depot, "files/a", "first");
         put(depot, &bytes);
-        (generation.content.catalogue, generation.content.catalogue_size) = (hash::of(&bytes), bytes.len() as u64);
+        (generation.content.catalogue, generation.content.catalogue_size) =
+            (hash::digest_bytes(&bytes), bytes.len() as u64);
         depot.stage(&generation).and_then(|()| activate(depot, &generation)).unwrap();
     }
     assert_eq!([pair.upload("1", b"again"), pair.status("DELETE", "/v2/a/b/manifests/1", b"")], [403, 202]);
@@ -208,7 +215,7 @@ fn a_damaged_list_loses_no_blob_and_is_restored_from_the_peer() {
     first.restore_uploads(&second.uploads().unwrap()).unwrap();
     pair.assert_tag("1", Some(b"one"));
     assert!(first.damaged().is_empty());
-    first.remove(&hash::of(b"one")).unwrap();
+    first.remove(&hash::digest_bytes(b"one")).unwrap();
     assert_eq!(first.damaged()[0], "a/b:1");
 }
 
@@ -228,19 +235,20 @@ fn wrong_credentials_and_invalid_requests_are_rejected() {
     assert_eq!(forms.map(by_form), [200, 401, 401]);
     assert_eq!(pair.upload("1", b"one"), 201);
     let whole = String::from_utf8(manifest(b"one")).unwrap();
-    let index = json!({ "schemaVersion": 2, "manifests": [{ "digest": hash::of(b"none"), "size": 4 }] }).to_string();
+    let index =
+        json!({ "schemaVersion": 2, "manifests": [{ "digest": hash::digest_bytes(b"none"), "size": 4 }] }).to_string();
     let climbs = Uploads([("a/b:../../x".to_owned(), Upload { at_ms: 9, is: None })].into());
     let wrong = [
         ("PUT", "/v2/a/../../b/manifests/1", whole.clone(), 400),
         ("PUT", "/v2/a/manifests/..", whole.clone(), 400),
-        ("PUT", &format!("/v2/a/manifests/{}", hash::of(b"other")), whole.clone(), 400),
+        ("PUT", &format!("/v2/a/manifests/{}", hash::digest_bytes(b"other")), whole.clone(), 400),
         ("PUT", "/v2/a/manifests/1", String::from_utf8(manifest(b"never sent")).unwrap(), 400),
         ("PUT", "/v2/a/manifests/1", whole.replace(":3}", ":4}"), 400),
         ("PUT", "/v2/a/manifests/1", whole.replace(":3}", r#":3,"urls":["https://example.com"]}"#), 400),
         ("PUT", "/v2/a/manifests/1", index, 400),
         ("PUT", "/v2/a/manifests/1", " ".repeat(5 << 20), 413),
         ("PATCH", "/v2/a/blobs/uploads/..", String::new(), 404),
-        ("DELETE", &format!("/v2/a/blobs/{}", hash::of(b"one")), String::new(), 405),
+        ("DELETE", &format!("/v2/a/blobs/{}", hash::digest_bytes(b"one")), String::new(), 405),
         ("POST", OFFER, serde_json::to_string(&climbs).unwrap(), 400),
     ];
     let before = pair.depots[0].uploads();

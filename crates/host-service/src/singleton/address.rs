@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, UdpSocket};
 use std::time::Duration;
 
-use components::OnceSite;
+use components::SingletonSite;
 use host_system::addresses::interface_of;
 use host_system::vip::{Vip, announce};
 use host_system::{Error, clock};
@@ -14,7 +14,7 @@ use ipnet::IpNet;
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The host's own address, and any other source address that the kernel would use to reach a brick.
-pub(super) fn brick_source_addresses(site: &OnceSite) -> BTreeSet<IpAddr> {
+pub(super) fn brick_source_addresses(site: &SingletonSite) -> BTreeSet<IpAddr> {
     let source = |brick: &String| {
         let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
         socket.connect((*site.addresses.get(brick)?, wire::storage::PORT)).ok()?;
@@ -31,7 +31,7 @@ pub(super) fn brick_source_addresses(site: &OnceSite) -> BTreeSet<IpAddr> {
 /// Holds the virtual IP until `until`, when the kernel removes it. `announced` is the time of the last announcement.
 pub(super) fn hold(
     vip: IpNet,
-    site: &OnceSite,
+    site: &SingletonSite,
     until: Duration,
     announced: &mut Option<Duration>,
 ) -> Result<(), Error> {
@@ -50,12 +50,12 @@ pub(super) fn hold(
 }
 
 /// Whether the virtual IP is on a service network to which this host, unlike others, has lost its link.
-pub(super) fn is_isolated(vip: IpNet, site: &OnceSite) -> bool {
+pub(super) fn is_isolated(vip: IpNet, site: &SingletonSite) -> bool {
     site.service_addresses.get(&vip.addr()).is_some_and(|own| host_system::link::state(*own).isolated)
 }
 
 pub(super) fn leave(vip: IpNet) -> Result<(), Error> {
-    interface_of(vip.addr()).map_or(Ok(()), |interface| vip_on_interface(vip, interface).leave())
+    interface_of(vip.addr()).map_or(Ok(()), |interface| vip_on_interface(vip, interface).release())
 }
 
 fn vip_on_interface(vip: IpNet, interface: String) -> Vip {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, thread};
 
-use components::OnceSite;
+use components::SingletonSite;
 use failover::singleton::{Key, Records};
 use host_system::json_file::{publish, read};
 use host_system::probes::unit;
@@ -43,7 +43,7 @@ fn saved_path() -> PathBuf {
     Path::new(STATE_DIR).join("fenced.json")
 }
 
-fn wanted(site: &OnceSite, all: &[(String, Records)]) -> FencedAddresses {
+fn wanted(site: &SingletonSite, all: &[(String, Records)]) -> FencedAddresses {
     // A permanently lost host never deletes its key, and another host may get its address.
     let of_another =
         |host: &str, address: &IpAddr| site.addresses.iter().any(|(other, own)| own == address && other != host);
@@ -115,7 +115,7 @@ fn follow(link: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<()
     let range = link.range().map_err(of_etcd)?;
     let all: Vec<_> = link.site.services.iter().map(|service| (service.clone(), records(service, &range))).collect();
     let (wanted, host) = (wanted(&link.site, &all), link.site.host.clone());
-    let unacknowledged: Vec<_> = all.iter().filter(|(_, records)| records.lacks(&host)).collect();
+    let unacknowledged: Vec<_> = all.iter().filter(|(_, records)| records.awaits_confirmation(&host)).collect();
     if wanted != *refused || !unacknowledged.is_empty() {
         load(&wanted)?;
         store::replace(&saved_path(), &serde_json::to_vec(&wanted).unwrap_or_default(), 0o644)?;
@@ -124,7 +124,7 @@ fn follow(link: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<()
     }
     release::release_abandoned(link, &range).map_err(of_etcd)?;
     unacknowledged.into_iter().try_for_each(|(service, _)| {
-        let (key, revision) = (Key::Fenced(&host).of(service), range.revision.to_string());
+        let (key, revision) = (Key::Fenced(&host).path(service), range.revision.to_string());
         link.request(|etcd, deadline| etcd.put(&key, revision.as_bytes(), deadline)).map(drop).map_err(of_etcd)
     })
 }
@@ -155,12 +155,12 @@ mod tests {
             (Key::Runs("b"), "u 10.0.0.2"),
             (Key::Runs("lost"), "u 10.0.0.3"),
         ];
-        let keys = keys.map(|(key, value)| (key.of("s"), value));
+        let keys = keys.map(|(key, value)| (key.path("s"), value));
         let records = Records::read("s", keys.iter().map(|(key, value)| (key.as_str(), value.as_bytes(), 1)));
         let addresses = [("a", 1), ("b", 2), ("c", 3)].map(|(host, n)| (host.to_owned(), IpAddr::from([10, 0, 0, n])));
-        let site = OnceSite {
+        let site = SingletonSite {
             host: "c".into(),
-            etcd: host_etcd::own(),
+            etcd: host_etcd::local_access(),
             services: vec![],
             sets: vec![],
             addresses: addresses.into(),

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use components::OnceSite;
+use components::SingletonSite;
 use host_system::json_file::read;
 use host_system::network_quality;
 use wire::singleton::SITE;
@@ -22,11 +22,11 @@ pub(super) fn watch() -> Arc<AtomicBool> {
     thread::spawn(move || {
         let mut unanswered = 0_u32;
         loop {
-            let report = read::<OnceSite>(SITE).and_then(|site| {
+            let report = read::<SingletonSite>(SITE).and_then(|site| {
                 let etcd = site.etcd.endpoints.iter().map(std::net::SocketAddr::ip);
                 let peers =
                     || site.addresses.values().copied().chain(etcd).collect::<BTreeSet<_>>().into_iter().collect();
-                network_quality::own(&site.host, peers)
+                network_quality::own_link_report(&site.host, peers)
             });
             unanswered = if report.is_some() { 0 } else { unanswered.saturating_add(1) };
             if report.is_some() || unanswered > MAX_UNANSWERED {

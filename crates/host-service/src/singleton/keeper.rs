@@ -5,9 +5,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use failover::singleton::{Keeper, KeeperFacts, Key, LEASE, Order, Records};
+use failover::singleton::{ControllerFacts, Key, LEASE_TTL, LeaseController, Order, Records};
 use host_etcd::{Change, Compare, EtcdError, Swap, Txn};
-use host_system::maintenance::maintained;
+use host_system::maintenance::current_list;
 use host_system::{Error, clock, shared_mount};
 use ipnet::IpNet;
 use sd_notify::NotifyState;
@@ -24,7 +24,7 @@ const FOLLOW_UP_INTERVAL: Duration = Duration::from_millis(100);
 struct Driver<'a> {
     service: &'a str,
     link: EtcdConnection,
-    keeper: Keeper,
+    keeper: LeaseController,
     unit: Unit<'a>,
     vip: Option<IpNet>,
     is_impaired: Arc<AtomicBool>,
@@ -34,11 +34,11 @@ struct Driver<'a> {
 ///
 /// # Errors
 /// When its files cannot be read or written.
-pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> Result<(), Error> {
+pub fn run_controller(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> Result<(), Error> {
     host_system::systemd::disable_core_dumps();
     let link = EtcdConnection::new(SITE.into())?;
     let before = State::read(service).and_then(|state| state.term);
-    let keeper = Keeper::new(&link.site.host, stop, before, clock::now());
+    let keeper = LeaseController::new(&link.site.host, stop, before, clock::now());
     let mut driver =
         Driver { service, link, keeper, unit: Unit::new(service, server), vip, is_impaired: impairment::watch() };
     let (mut announced, mut logged) = (None, None);
@@ -64,7 +64,7 @@ pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> 
         let (process, at, term) = (std::process::id(), clock::now(), driver.keeper.term());
         State { process, at, term, activity, etcd, address }.write(service)?;
         match order {
-            Some(Order::End) => return Ok(()),
+            Some(Order::Exit) => return Ok(()),
             Some(_) => thread::sleep(FOLLOW_UP_INTERVAL),
             None => thread::sleep(ROUND_INTERVAL),
         }
@@ -76,8 +76,9 @@ impl Driver<'_> {
     fn read(&mut self) -> Result<Records, EtcdError> {
         self.link.refresh();
         let sent_at = clock::now();
-        let keep =
-            |term: failover::singleton::Term| self.link.request(|etcd, deadline| etcd.keep(term.lease, deadline));
+        let keep = |term: failover::singleton::Term| {
+            self.link.request(|etcd, deadline| etcd.renew_lease(term.lease, deadline))
+        };
         let renewed = self.keeper.term().map(keep).transpose()? == Some(true);
         let range = self.link.range()?;
         if renewed {
@@ -91,10 +92,10 @@ impl Driver<'_> {
         let server = self.unit.observe(records.is_some() && self.keeper.may_run().is_some());
         let storage = shared_mount::probe().ok;
         // An impaired host also hands the service over, and runs it only if no other host does.
-        let maintenance = maintained().has(&self.link.site.host) || self.is_impaired.load(Ordering::Relaxed);
+        let maintenance = current_list().has(&self.link.site.host) || self.is_impaired.load(Ordering::Relaxed);
         let isolated = records.is_some() && self.vip.is_some_and(|vip| address::is_isolated(vip, &self.link.site));
         let (sets, ending) = (&self.link.site.sets, state::stop_request(self.service));
-        self.keeper.step(KeeperFacts {
+        self.keeper.step(ControllerFacts {
             now: clock::now(),
             records,
             sets,
@@ -117,9 +118,9 @@ impl Driver<'_> {
                 self.unit.kill();
                 Ok(())
             }
-            Order::End => Ok(()),
+            Order::Exit => Ok(()),
             Order::Claim => self.claim(),
-            Order::Tell => self.publish_serving(),
+            Order::PublishServing => self.publish_serving(),
             Order::Release => seen.map_or(Ok(()), |seen| self.release(seen)),
         };
         // The next round shows whether it took effect.
@@ -133,9 +134,9 @@ impl Driver<'_> {
         let (sent_at, site) = (clock::now(), &self.link.site);
         let addresses: Vec<_> = address::brick_source_addresses(site).iter().map(ToString::to_string).collect();
         let value = format!("{} {}", self.unit.name, addresses.join(" ")).into();
-        let runs = Change::Put { key: Key::Runs(&site.host).of(self.service), value, lease: None };
-        let (key, value) = (Key::Lease.of(self.service), site.host.clone().into());
-        let lease = self.link.request(|etcd, deadline| etcd.grant(LEASE.as_secs(), deadline))?;
+        let runs = Change::Put { key: Key::Runs(&site.host).path(self.service), value, lease: None };
+        let (key, value) = (Key::Lease.path(self.service), site.host.clone().into());
+        let lease = self.link.request(|etcd, deadline| etcd.grant(LEASE_TTL.as_secs(), deadline))?;
         let txn = Txn {
             compares: vec![Compare::Created { key: key.clone(), revision: 0 }],
             changes: vec![Change::Put { key, value, lease: Some(lease) }, runs],
@@ -149,8 +150,8 @@ impl Driver<'_> {
     fn publish_serving(&mut self) -> Result<(), EtcdError> {
         let Some(term) = self.keeper.term() else { return Ok(()) };
         let txn = Txn {
-            compares: vec![Compare::Modified { key: Key::Lease.of(self.service), revision: term.revision }],
-            changes: vec![Change::Put { key: Key::Serves.of(self.service), value: vec![], lease: Some(term.lease) }],
+            compares: vec![Compare::Modified { key: Key::Lease.path(self.service), revision: term.revision }],
+            changes: vec![Change::Put { key: Key::Serves.path(self.service), value: vec![], lease: Some(term.lease) }],
         };
         self.link.request(|etcd, deadline| etcd.txn(&txn, deadline)).map(drop)
     }

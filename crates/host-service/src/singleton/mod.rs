@@ -12,11 +12,11 @@ pub mod state;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use components::OnceSite;
+use components::SingletonSite;
 use failover::singleton::Records;
 use host_etcd::{Client, EndpointPreference, EtcdError, Range};
 use host_system::Error;
-use host_system::json_file::{configured, read};
+use host_system::json_file::{read, read_required};
 
 /// The interval between rounds.
 const ROUND_INTERVAL: Duration = Duration::from_millis(400);
@@ -26,19 +26,19 @@ const REQUEST_TIMEOUT: Duration = Duration::from_millis(1600);
 /// The etcd connection of a daemon that outlives changes of members and certificates.
 struct EtcdConnection {
     path: PathBuf,
-    site: OnceSite,
+    site: SingletonSite,
     client: Option<Client>,
     answering: EndpointPreference,
 }
 
 impl EtcdConnection {
     fn new(path: PathBuf) -> Result<Self, Error> {
-        Ok(Self { site: configured(&path)?, path, client: None, answering: EndpointPreference::default() })
+        Ok(Self { site: read_required(&path)?, path, client: None, answering: EndpointPreference::default() })
     }
 
     /// Reloads the configuration. A missing file is ignored, because removing a service deletes it before the unit.
     fn refresh(&mut self) {
-        if let Some(site) = read::<OnceSite>(&self.path) {
+        if let Some(site) = read::<SingletonSite>(&self.path) {
             if site.etcd != self.site.etcd {
                 self.client = None;
             }
@@ -47,7 +47,8 @@ impl EtcdConnection {
     }
 
     fn request<A>(&mut self, operation: impl FnOnce(&Client, Instant) -> Result<A, EtcdError>) -> Result<A, EtcdError> {
-        let client = self.client.take().map_or_else(|| Client::beside(&self.site.etcd, &self.answering), Ok)?;
+        let client =
+            self.client.take().map_or_else(|| Client::with_preference(&self.site.etcd, &self.answering), Ok)?;
         let answer = operation(&client, Instant::now() + REQUEST_TIMEOUT)?;
         // After a failure the certificates are read again.
         self.client = Some(client);

@@ -4,7 +4,7 @@
 use failover::singleton::{Key, Records};
 use host_etcd::{Change, Compare, EtcdError, Range, Txn};
 use host_system::processes;
-use wire::singleton::{SITE, keeper};
+use wire::singleton::{SITE, lease_controller_unit};
 
 use super::server::Unit;
 use super::{EtcdConnection, records};
@@ -18,11 +18,11 @@ pub(super) fn release(link: &mut EtcdConnection, service: &str, seen: &Records) 
     }
     // A delayed request must not delete the keys of a later term.
     let same = |(key, revision): &(Key<'_>, Option<u64>)| {
-        Some(Compare::Modified { key: key.of(service), revision: (*revision)? })
+        Some(Compare::Modified { key: key.path(service), revision: (*revision)? })
     };
     let txn = Txn {
         compares: keys.iter().filter_map(same).collect(),
-        changes: keys.iter().map(|(key, _)| Change::Delete { key: key.of(service) }).collect(),
+        changes: keys.iter().map(|(key, _)| Change::Delete { key: key.path(service) }).collect(),
     };
     link.request(|etcd, deadline| etcd.txn(&txn, deadline)).map(drop)
 }
@@ -34,7 +34,7 @@ pub(super) fn release_abandoned(link: &mut EtcdConnection, range: &Range) -> Res
         let seen = records(&service, range);
         let Some((_, runs)) = seen.to_fence().find(|(fenced, _)| **fenced == host) else { continue };
         // A frozen lease controller may be about to start the server.
-        if !processes::runs(&keeper(&service)) && Unit::new(&service, &runs.unit).is_gone() {
+        if !processes::runs(&lease_controller_unit(&service)) && Unit::new(&service, &runs.unit).is_gone() {
             tracing::info!(service, "the service has stopped on this host; releasing it on the bricks");
             release(link, &service, &seen)?;
         }

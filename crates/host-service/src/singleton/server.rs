@@ -7,7 +7,7 @@ use std::time::Duration;
 use failover::singleton::Server;
 use host_system::probes::unit::active;
 use host_system::resources::file::write_flag;
-use host_system::resources::unit::{at_rest, systemctl};
+use host_system::resources::unit::{is_stopped, systemctl};
 use host_system::{Error, command, processes};
 use wire::singleton::permit;
 
@@ -27,7 +27,7 @@ impl<'a> Unit<'a> {
     }
 
     pub fn is_gone(&self) -> bool {
-        !self.is_starting() && !processes::runs(self.name) && at_rest(self.name)
+        !self.is_starting() && !processes::runs(self.name) && is_stopped(self.name)
     }
 
     fn is_starting(&self) -> bool {
@@ -37,19 +37,19 @@ impl<'a> Unit<'a> {
     /// `check`: whether there is time for its health check.
     pub fn observe(&self, check: bool) -> Server {
         if self.is_starting() {
-            return Server::Starts;
+            return Server::Starting;
         }
         if processes::runs(self.name) && active(self.name).ok {
-            return if check && instance::is_healthy(self.service) { Server::Works } else { Server::Unwell };
+            return if check && instance::is_healthy(self.service) { Server::Healthy } else { Server::Unhealthy };
         }
         if self.is_gone() {
-            return Server::Gone;
+            return Server::Stopped;
         }
         // A package's unit may leave processes behind.
-        if at_rest(self.name) {
+        if is_stopped(self.name) {
             self.run_systemctl(&["kill", "--signal=KILL"]);
         }
-        Server::Unwell
+        Server::Unhealthy
     }
 
     pub fn start(&mut self) -> Result<(), Error> {

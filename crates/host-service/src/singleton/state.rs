@@ -12,7 +12,7 @@ use ipnet::IpNet;
 use net::probes::ProbeResult;
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::singleton::{STANDBY, keeper, lead};
+use wire::singleton::{STANDBY, leader_role, lease_controller_unit};
 
 use super::server::Unit;
 use super::{address, release};
@@ -89,7 +89,10 @@ pub fn started(service: &str) -> Result<(), Error> {
 /// # Errors
 /// When the request cannot be written.
 pub fn stopping(service: &str) -> Result<(), Error> {
-    write_flag(&stop_request_file(service), if systemd::has_stop_job(&keeper(service)) { "stop" } else { "restart" })?;
+    write_flag(
+        &stop_request_file(service),
+        if systemd::has_stop_job(&lease_controller_unit(service)) { "stop" } else { "restart" },
+    )?;
     while main_process().is_some() {
         thread::sleep(POLL_INTERVAL);
     }
@@ -109,7 +112,9 @@ pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Er
     }
     let left = vip.map_or(Ok(()), address::leave);
     // systemd runs no `ExecStop` for a unit that is still starting.
-    if State::read(service).is_some_and(|state| state.term.is_some()) && systemd::has_stop_job(&keeper(service)) {
+    if State::read(service).is_some_and(|state| state.term.is_some())
+        && systemd::has_stop_job(&lease_controller_unit(service))
+    {
         let begun = clock::now();
         while !unit.is_gone() && clock::now() < begun + STALE_AGE {
             thread::sleep(POLL_INTERVAL);
@@ -123,7 +128,7 @@ pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Er
 
 /// Passes if the server runs here and `probe_server` passes, or if this host could take over.
 pub(crate) fn probe(service: &str, server: &str, probe_server: impl FnOnce() -> ProbeResult) -> ProbeResult {
-    let own = keeper(service);
+    let own = lease_controller_unit(service);
     let runs = unit::active(&own);
     // The lease controller's unit is still starting for as long as its server is.
     if !runs.ok && !host_system::processes::runs(&own) {
@@ -137,7 +142,7 @@ pub(crate) fn probe(service: &str, server: &str, probe_server: impl FnOnce() -> 
         (Activity::Serves, Some(error)) => note("once-address-fails").with("error", error),
         (Activity::Serves | Activity::Changes, _) => {
             let seen = probe_server();
-            return if seen.ok { seen.reading(wire::LEADS, lead(service)) } else { seen };
+            return if seen.ok { seen.reading(wire::LEADS, leader_role(service)) } else { seen };
         }
         (Activity::Standby { holder, serves }, _) => {
             return ProbeResult::good().reading(STANDBY, holder.filter(|_| serves).unwrap_or_default());

@@ -14,7 +14,7 @@ use wire::storage::nfs_server::{CONFIGURATION, CREATE_FLAG, GANESHA_CONFIGURATIO
 /// # Errors
 /// When the server cannot start, or has exited.
 pub fn serve() -> Result<(), Error> {
-    prepare(&json_file::configured(Path::new(CONFIGURATION))?, Path::new(CREATE_FLAG))?;
+    prepare(&json_file::read_required(Path::new(CONFIGURATION))?, Path::new(CREATE_FLAG))?;
     // This host may mount its own export. Without the flag, which the server inherits, an allocation in the server can wait
     // for the writeback of pages that only the server can write.
     if let Err(error) = rustix::process::configure_io_flusher_behavior(true) {

@@ -71,7 +71,7 @@ pub fn facts(directory: &Path) -> BrickFacts {
         filled: has_files(&data),
         generation: generation(directory),
         generations: generations(&data),
-        system_disk: disk::own_disk(&data),
+        system_disk: disk::is_on_root_or_database_disk(&data),
         unmounted: mounts::unmounted(&data),
     }
 }

@@ -12,11 +12,11 @@ use super::{client_state, connected, names};
 use crate::mount_point::{self, POLL_INTERVAL};
 
 /// Before each start of the client.
-pub fn starting(path: &Path) -> Result<(), Error> {
+pub fn prepare_mount(path: &Path) -> Result<(), Error> {
     mount_point::unmount();
     release_subpaths();
     mount_point::create(path)?;
-    if let Some(note) = shared_mount::held() {
+    if let Some(note) = shared_mount::hold_reason() {
         return Err(Error::Noted(note));
     }
     // The watcher reports a failure, and retries.
@@ -34,8 +34,8 @@ fn release_subpaths() {
 }
 
 /// Waits for the mount, so that dependent units start after it.
-pub fn started() {
-    while shared_mount::mounted().is_none() {
+pub fn await_mount() {
+    while shared_mount::mount_point().is_none() {
         std::thread::sleep(POLL_INTERVAL);
     }
 }

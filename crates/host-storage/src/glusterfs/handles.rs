@@ -17,7 +17,7 @@ const MIN_FILE_AGE_S: i64 = 5;
 
 /// Whether less than 1% is free. GlusterFS stops writing at that point, if it notices in time.
 fn is_full(data: &Path) -> bool {
-    host_system::disk::under(data).is_some_and(|disk| disk.free < disk.size / 100)
+    host_system::disk::usage_of_directory(data).is_some_and(|disk| disk.free < disk.size / 100)
 }
 
 pub(super) fn note_if_full(data: &Path) {

@@ -10,7 +10,7 @@ use std::time::Duration;
 use host_system::json_file::publish;
 use host_system::probes::unit;
 use host_system::processes::binary_was_replaced;
-use host_system::shared_mount::ROUND;
+use host_system::shared_mount::PROBE_INTERVAL;
 use host_system::{Error, clock, command};
 use net::probes::ProbeResult;
 use wire::storage::{
@@ -74,7 +74,7 @@ fn watch_split_brain(seen: &Mutex<HealingFacts>) {
 /// The self-heal daemon creates its own directory in each brick only once. Without it, renamed files are not healed.
 fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<String, u64>) {
     if *known != now {
-        match command::succeed("systemctl", &["try-restart", "--no-block", HEAL_UNIT], command::SHORT) {
+        match command::succeed("systemctl", &["try-restart", "--no-block", HEAL_UNIT], command::DEFAULT_TIMEOUT) {
             Ok(_) => *known = now,
             Err(error) => tracing::warn!(%error, "the self-heal daemon has not detected the new brick"),
         }
@@ -111,7 +111,7 @@ pub fn watch() -> Result<(), Error> {
             *seen = HealingFacts { split: seen.split.min(now.unhealed), ..now };
             publish(FACTS_FILE, &*seen)?;
         }
-        std::thread::sleep(ROUND);
+        std::thread::sleep(PROBE_INTERVAL);
     }
     Ok(())
 }

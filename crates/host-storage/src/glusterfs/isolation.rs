@@ -106,7 +106,7 @@ fn stop(watch: &Watch, arbiter: usize) -> Result<(), Error> {
     publish(MARKER, &link.peer)?;
     processes::kill(BRICK_UNIT);
     tracing::warn!("stopped the brick, because a partition interrupted a write");
-    history::notice_repair(Some("glusterfs"), Note::new("brick-isolated"));
+    history::record_repair(Some("glusterfs"), Note::new("brick-isolated"));
     Ok(())
 }
 

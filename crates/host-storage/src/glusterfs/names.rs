@@ -38,7 +38,7 @@ pub(crate) fn restore_entries() -> Option<Note> {
 
 /// Disconnects the client from replaced bricks. One that still runs would keep accepting writes, and no brick would
 /// record that its successor lacks them.
-pub fn changed(client: i32) -> Result<(), Error> {
+pub fn disconnect_replaced_bricks(client: i32) -> Result<(), Error> {
     let Some(client) = Pid::from_raw(client) else { return Ok(()) };
     let bricks: Vec<IpAddr> = configured()?.lines().filter_map(|line| line.split(' ').next()?.parse().ok()).collect();
     if let Err(error) = disconnect_all_but(client, &bricks, PORT) {

@@ -13,7 +13,7 @@ const BRICK_PROGRAM: &str = "/usr/sbin/glusterfsd";
 
 /// The command line that runs the first of these binaries that exists.
 pub(super) fn command_line(paths: &[&'static str]) -> Vec<&'static str> {
-    let image = image::of(PACKAGE);
+    let image = image::root_of_package(PACKAGE);
     let root = image.as_deref().unwrap_or(Path::new("/"));
     let found = paths.iter().find(|path| root.join(path.trim_start_matches('/')).exists()).or(paths.first());
     IMAGE_COMMAND_PREFIX.iter().filter(|_| image.is_some()).chain(found).copied().collect()
@@ -25,7 +25,7 @@ pub(super) fn command_line(paths: &[&'static str]) -> Vec<&'static str> {
 /// When it cannot be started.
 pub fn exec_in_image(program: &str, arguments: &[String]) -> Result<Infallible, Error> {
     // In a switch from the image back to packages, the mount's unit is updated last.
-    let Some(image) = image::of(PACKAGE) else { return command::exec(program, arguments) };
+    let Some(image) = image::root_of_package(PACKAGE) else { return command::exec(program, arguments) };
     let brick = (program == BRICK_PROGRAM).then(|| read_config(BRICK_DIR)).transpose()?;
     let point = arguments.last().map(Path::new).filter(|last| program == CLIENT_PROGRAM && last.is_absolute());
     let needs = brick.as_ref().map(|brick| HostMount::Directory(&brick.directory)).or(point.map(HostMount::MountPoint));

@@ -7,7 +7,7 @@ use std::time::Duration;
 use failover::bricks::{Exclusion, Ledger, Recovery};
 use host_system::clock::now_ms;
 use host_system::json_file::{publish, read};
-use host_system::shared_mount::ROUND;
+use host_system::shared_mount::PROBE_INTERVAL;
 use host_system::{Error, clock, disk};
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 use wire::Note;
@@ -51,7 +51,7 @@ pub(super) fn list_set_aside(directory: &Path, prefix: &str) -> Vec<PathBuf> {
 pub(super) fn watch() {
     let mut decided = None;
     loop {
-        std::thread::sleep(ROUND);
+        std::thread::sleep(PROBE_INTERVAL);
         let (Ok(watch), Some(report)) = (read_config(BRICK_DIR), peers::local()) else { continue };
         if report.brick.is_none_or(|brick| brick.ledger.excluded.is_none()) {
             decided = None;
@@ -66,7 +66,7 @@ pub(super) fn watch() {
 }
 
 fn delete_redundant(directory: &Path, in_sync: bool) {
-    let needs_space = || disk::room(directory).is_some_and(|disk| disk.free < disk.size / 5);
+    let needs_space = || disk::usage_of_mount(directory).is_some_and(|disk| disk.free < disk.size / 5);
     for path in list_set_aside(directory, REDUNDANT_PREFIX).into_iter().filter(|_| in_sync || needs_space()) {
         if let Err(error) = fs::remove_dir_all(&path) {
             tracing::warn!(%error, ?path, "cannot delete the stale copy");

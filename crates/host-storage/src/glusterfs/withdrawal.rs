@@ -55,7 +55,7 @@ pub(super) fn watch() {
 fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
     let Ok(watch) = read_config(BRICK_DIR) else { return Ok(()) };
     let peers = || watch.peers().into_iter().filter_map(|place| watch.addresses.get(place).copied()).collect();
-    let Some(report) = network_quality::own(&watch.host, peers) else { return Ok(()) };
+    let Some(report) = network_quality::own_link_report(&watch.host, peers) else { return Ok(()) };
     let impaired = report.own_impairment().map(|it| Note::new("brick-withdrawn").with_note("fault", &it.note()));
     if impaired.is_none() && stalling_for.is_none() {
         let _ = fs::remove_file(MARKER);
@@ -68,7 +68,7 @@ fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
     publish(MARKER, &marker)?;
     if let Some(reason) = marker.withdrawn.filter(|_| local_state::has_process()) {
         tracing::warn!(%reason, "stopping the brick");
-        history::notice_repair(Some("glusterfs"), reason);
+        history::record_repair(Some("glusterfs"), reason);
         processes::kill(BRICK_UNIT);
     }
     Ok(())

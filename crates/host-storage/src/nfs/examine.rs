@@ -13,7 +13,7 @@ use host_system::{Error, command, disk, json_file, systemd};
 use net::sanitize_line;
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
-use wire::storage::nfs::{CONFIGURATION, Examination, Examined, Export, Found, Locks, STATD};
+use wire::storage::nfs::{CONFIGURATION, Export, ExportCheck, ExportCheckResult, ExportFacts, Locks, STATD};
 use wire::{Note, code};
 
 use super::{attach, locks};
@@ -31,7 +31,7 @@ const FILE_PREFIX: &str = ".quorate.check-";
 const PARTNER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Skips an export that is already configured: `status` reports a later failure, which must not block other work.
-pub fn unless_mounted(examination: &Examination) -> Option<Examined> {
+pub fn check_unless_mounted(examination: &ExportCheck) -> Option<ExportCheckResult> {
     if json_file::read::<Export>(Path::new(CONFIGURATION)).as_ref() == Some(&examination.export) {
         return None;
     }
@@ -53,7 +53,7 @@ pub fn answer(request: &str) -> Result<String, Error> {
     Ok(serde_json::to_string(&run_checks(&examination)).unwrap_or_default())
 }
 
-fn run_checks(Examination { export, host, partner }: &Examination) -> Examined {
+fn run_checks(ExportCheck { export, host, partner }: &ExportCheck) -> ExportCheckResult {
     let none = None::<&str>;
     unshare(CloneFlags::CLONE_NEWNS)
         .and_then(|()| mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none))
@@ -72,11 +72,11 @@ fn run_checks(Examination { export, host, partner }: &Examination) -> Examined {
     let file = File::options().write(true).create_new(true).mode(0o600).open(&own).map_err(unwritable)?;
     // A partner that has already mounted the export does not run the check.
     let partner = partner.as_ref().filter(|partner| !place.join(format!("{PROBE_FILE_PREFIX}{partner}")).exists());
-    let found = file.write_all_at(b"\n", 0).and_then(|()| file.sync_data()).map(|()| Found {
+    let found = file.write_all_at(b"\n", 0).and_then(|()| file.sync_data()).map(|()| ExportFacts {
         version,
         root_stays: is_root_unsquashed(&file),
         round_trip_us: round_trip_us(place),
-        disk: disk::room(place).unwrap_or_default(),
+        disk: disk::usage_of_mount(place).unwrap_or_default(),
         locks: match locking {
             true => locks::check(
                 &file,
@@ -114,7 +114,7 @@ fn is_root_unsquashed(file: &File) -> bool {
 fn round_trip_us(place: &Path) -> u64 {
     let once = |_| {
         let begun = Instant::now();
-        disk::room(place);
+        disk::usage_of_mount(place);
         u64::try_from(begun.elapsed().as_micros()).unwrap_or(u64::MAX)
     };
     (0..5).map(once).min().unwrap_or_default()

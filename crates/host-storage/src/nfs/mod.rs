@@ -29,7 +29,7 @@ fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
         .unwrap_or(components::places::NFS_PORT);
     let connect = || {
         let mut last = std::io::Error::other("cannot resolve the host name");
-        for address in net::web::look_up(&export.server, host_system::command::SHORT).unwrap_or_default() {
+        for address in net::web::look_up(&export.server, host_system::command::DEFAULT_TIMEOUT).unwrap_or_default() {
             match TcpStream::connect_timeout(&SocketAddr::new(address, port), CONNECT_TIMEOUT) {
                 Ok(stream) => return Ok((address, stream.local_addr()?.ip())),
                 Err(error) => last = error,

@@ -6,8 +6,8 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-use host_system::json_file::{configured, publish};
-use host_system::shared_mount::{ATTEMPT, Attempt, ROUND, attempt};
+use host_system::json_file::{publish, read_required};
+use host_system::shared_mount::{ATTEMPT_FILE, Attempt, PROBE_INTERVAL, attempt};
 use host_system::{Error, shared_mount};
 use retry::Retry;
 use wire::storage::nfs::{CONFIGURATION, Export};
@@ -20,27 +20,27 @@ const FIRST_ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Runs until it is stopped.
 pub fn maintain(path: &Path) -> Result<(), Error> {
-    let export: Export = configured(Path::new(CONFIGURATION))?;
+    let export: Export = read_required(Path::new(CONFIGURATION))?;
     fs::create_dir_all(DIRECTORY).map_err(Error::file("cannot create", Path::new(DIRECTORY)))?;
     let mut last = Attempt { source: export.source(), point: None, failure: None };
     loop {
-        if shared_mount::mounted().is_none() {
+        if shared_mount::mount_point().is_none() {
             let made = mount_point::create(path).map_err(|error| error.note());
             last.point = made.is_ok().then(|| mount_point::resolved(path));
-            publish(ATTEMPT, &last)?;
+            publish(ATTEMPT_FILE, &last)?;
             let failure = made.and_then(|()| super::attach(&export, path, &[])).err();
             if let Some(failure) = failure.as_ref().filter(|_| failure != last.failure) {
                 tracing::warn!("mount failed, retrying every second: {failure}");
             }
             last.failure = failure;
-            publish(ATTEMPT, &last)?;
+            publish(ATTEMPT_FILE, &last)?;
         }
-        std::thread::sleep(ROUND);
+        std::thread::sleep(PROBE_INTERVAL);
     }
 }
 
 /// Waits for the first mount attempt, so that dependent units start after it. A failing server does not block the boot.
 pub fn await_first_attempt() {
-    let has_ended = || shared_mount::mounted().is_some() || attempt().is_some_and(|it| it.failure.is_some());
+    let has_ended = || shared_mount::mount_point().is_some() || attempt().is_some_and(|it| it.failure.is_some());
     Retry::new(FIRST_ATTEMPT_TIMEOUT, POLL_INTERVAL).until_true(has_ended);
 }

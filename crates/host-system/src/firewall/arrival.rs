@@ -6,7 +6,7 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 use wire::facts::Interface;
-use wire::{Opening, Traffic};
+use wire::{FirewallRule, Traffic};
 
 use super::rules::{Condition, Table};
 use super::{Blocked, addresses};
@@ -18,7 +18,7 @@ pub(super) struct Arrival<'i> {
 }
 
 /// The interfaces whose own address is among the sources of an opening. That of the cluster address comes first.
-pub(super) fn arrivals<'i>(interfaces: &'i [Interface], openings: &[Opening]) -> Vec<Arrival<'i>> {
+pub(super) fn arrivals<'i>(interfaces: &'i [Interface], openings: &[FirewallRule]) -> Vec<Arrival<'i>> {
     let locate = |source: &IpAddr| {
         interfaces.iter().find_map(|interface| {
             let (_, prefix) = interface.addresses.iter().find(|(own, _)| own == source)?;
@@ -30,7 +30,7 @@ pub(super) fn arrivals<'i>(interfaces: &'i [Interface], openings: &[Opening]) ->
 }
 
 /// Whether an opening applies to the interface of a subnet. Clients may come from anywhere.
-pub(super) fn concerns(opening: &Opening, subnet: IpNet) -> bool {
+pub(super) fn concerns(opening: &FirewallRule, subnet: IpNet) -> bool {
     opening.from.is_empty() || opening.from.iter().any(|source| subnet.contains(source))
 }
 
@@ -38,7 +38,7 @@ pub(super) fn concerns(opening: &Opening, subnet: IpNet) -> bool {
 pub(super) fn evaluate_per_interface(
     tables: &[Table],
     interfaces: &[Interface],
-    openings: &[Opening],
+    openings: &[FirewallRule],
 ) -> Option<Blocked> {
     let (own, arrivals) = (addresses(interfaces), arrivals(interfaces, openings));
     if arrivals.len() < 2 {
@@ -100,12 +100,12 @@ mod tests {
     use super::super::iptables;
     use super::*;
 
-    fn opening(port: u16, network: Option<u8>) -> Opening {
+    fn opening(port: u16, network: Option<u8>) -> FirewallRule {
         let from = network.into_iter().flat_map(|network| [1, 2].map(|host| IpAddr::from([10, 0, network, host])));
-        Opening::required(Traffic::Tcp([port].into()), from.collect())
+        FirewallRule::required(Traffic::Tcp([port].into()), from.collect())
     }
 
-    fn openings() -> [Opening; 3] {
+    fn openings() -> [FirewallRule; 3] {
         [opening(2379, Some(0)), opening(80, None), opening(9346, Some(1))]
     }
 
@@ -120,7 +120,9 @@ mod tests {
             );
             let tables = [iptables::table(&rules, false).unwrap()];
             assert_eq!(
-                wire::firewall::what(&evaluate_per_interface(&tables, &interfaces, &openings()).unwrap().refused),
+                wire::firewall::describe_ports(
+                    &evaluate_per_interface(&tables, &interfaces, &openings()).unwrap().refused
+                ),
                 expected,
                 "{trusted}"
             );

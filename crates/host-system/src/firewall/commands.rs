@@ -1,13 +1,13 @@
 //! The commands with which an operator allows blocked traffic.
 
-use wire::Opening;
+use wire::FirewallRule;
 
 use super::frontends::{Frontend, Place, insertions, iptables, now_and_permanently, rules_by_zone, ufw};
 use super::{docker, policies};
 
 impl Frontend {
     /// The commands for nftables last only until its rules are reloaded.
-    pub fn lines(self, openings: &[Opening], place: &Place) -> Vec<String> {
+    pub fn lines(self, openings: &[FirewallRule], place: &Place) -> Vec<String> {
         match self {
             Self::Nftables => insertions(openings, place).iter().map(|rule| format!("nft '{rule}'")).collect(),
             Self::Ufw => ufw(openings).iter().map(|rule| format!("ufw {}", rule.join(" "))).collect(),

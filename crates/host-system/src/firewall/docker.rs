@@ -3,21 +3,21 @@
 //! The rules need not survive a reboot. Docker sets that policy only if it enables IP forwarding itself, and a node enables it
 //! earlier during boot.
 
-use wire::{Opening, Traffic};
+use wire::{FirewallRule, Traffic};
 
 use super::frontends::{Frontend, MARK};
 use super::{addresses, evaluate_tables, pod_rules, tables};
 use crate::Error;
-use crate::command::{self, SHORT};
+use crate::command::{self, DEFAULT_TIMEOUT};
 
 /// The arguments of iptables for each rule. They are appended, so that network policies are evaluated first.
-pub fn rules(openings: &[Opening]) -> Vec<String> {
+pub fn rules(openings: &[FirewallRule]) -> Vec<String> {
     let rule = |what| format!("-A FORWARD {what} -m comment --comment {MARK} -j ACCEPT");
     pod_rules::iptables(openings).into_iter().map(rule).collect()
 }
 
 /// Adds the rules if Docker's policy blocks pod traffic, and returns whether it did.
-pub fn open(openings: &[Opening]) -> Result<bool, Error> {
+pub fn open(openings: &[FirewallRule]) -> Result<bool, Error> {
     let forwarded: Vec<_> = openings.iter().filter(|it| matches!(it.what, Traffic::Pods(_))).cloned().collect();
     if forwarded.is_empty() {
         return Ok(false);
@@ -43,12 +43,13 @@ pub fn close() -> Result<bool, Error> {
 
 fn deletions() -> Vec<String> {
     // A host without iptables has no such rules.
-    let listed = command::succeed("iptables", &["-w", "-S", "FORWARD"], SHORT).map(|it| it.stdout).unwrap_or_default();
+    let listed =
+        command::succeed("iptables", &["-w", "-S", "FORWARD"], DEFAULT_TIMEOUT).map(|it| it.stdout).unwrap_or_default();
     let (listed, ending) = (listed.replace('"', ""), format!("--comment {MARK} -j ACCEPT"));
     listed.lines().filter(|rule| rule.ends_with(&ending)).map(|rule| rule.replacen("-A", "-D", 1)).collect()
 }
 
 fn iptables(arguments: &str) -> Result<(), Error> {
     let arguments: Vec<_> = std::iter::once("-w").chain(arguments.split(' ')).collect();
-    command::succeed("iptables", &arguments, SHORT).map(drop)
+    command::succeed("iptables", &arguments, DEFAULT_TIMEOUT).map(drop)
 }

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
-use wire::{Opening, Traffic};
+use wire::{FirewallRule, Traffic};
 
 use super::arrival;
 use super::packet::{IP_IN_IP, Packet, VRRP};
@@ -92,7 +92,7 @@ impl Place {
 }
 
 /// nftables commands that insert accept rules at the top of the blocking chains.
-pub fn insertions(openings: &[Opening], place: &Place) -> Vec<String> {
+pub fn insertions(openings: &[FirewallRule], place: &Place) -> Vec<String> {
     let mut rules = Vec::new();
     for (table, chain) in &place.forward_chains {
         let insertion = |what| format!("insert rule {table} {chain} {what} accept comment \"{MARK}\"");
@@ -124,7 +124,7 @@ pub fn insertions(openings: &[Opening], place: &Place) -> Vec<String> {
 }
 
 /// The ufw arguments for each rule. ufw persists a rule, and removes it given `delete` and the same arguments.
-pub fn ufw(openings: &[Opening]) -> Vec<Vec<String>> {
+pub fn ufw(openings: &[FirewallRule]) -> Vec<Vec<String>> {
     let rule = |from: &str, what: &Traffic| match what {
         Traffic::Tcp(ports) => format!("allow proto tcp from {from} to any port {}", listed(ports, ",")),
         Traffic::Udp(ports) => format!("allow proto udp from {from} to any port {}", listed(ports, ",")),
@@ -138,7 +138,7 @@ pub fn ufw(openings: &[Opening]) -> Vec<Vec<String>> {
 }
 
 /// firewalld's rich rules for each zone; `None` is the default zone.
-pub fn rules_by_zone(openings: &[Opening], place: &Place) -> BTreeMap<Option<String>, Vec<String>> {
+pub fn rules_by_zone(openings: &[FirewallRule], place: &Place) -> BTreeMap<Option<String>, Vec<String>> {
     let mut zones = BTreeMap::from([(place.zone.clone(), rich_rules(openings))]);
     for (zone, subnet) in &place.service_zones {
         let arriving: Vec<_> = openings.iter().filter(|it| arrival::concerns(it, *subnet)).cloned().collect();
@@ -156,7 +156,7 @@ pub fn has_rule(zones: &BTreeMap<Option<String>, Vec<String>>, zone: Option<&str
 }
 
 /// firewalld's rich rules.
-pub fn rich_rules(openings: &[Opening]) -> Vec<String> {
+pub fn rich_rules(openings: &[FirewallRule]) -> Vec<String> {
     let rules = each_source(openings, |from, what| {
         let from = from.map_or_else(String::new, |address| {
             let family = if address.is_ipv4() { "ipv4" } else { "ipv6" };
@@ -175,7 +175,7 @@ pub fn rich_rules(openings: &[Opening]) -> Vec<String> {
     rules.iter().flat_map(|r| r.lines()).map(str::to_owned).collect()
 }
 
-pub fn iptables(openings: &[Opening]) -> Vec<String> {
+pub fn iptables(openings: &[FirewallRule]) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {
         let what = match &opening.what {
@@ -197,7 +197,7 @@ pub fn iptables(openings: &[Opening]) -> Vec<String> {
 }
 
 /// One line for each opening and source address; `None` means any source.
-fn each_source(openings: &[Opening], line: impl Fn(Option<&IpAddr>, &Traffic) -> String) -> Vec<String> {
+fn each_source(openings: &[FirewallRule], line: impl Fn(Option<&IpAddr>, &Traffic) -> String) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {
         if opening.from.is_empty() {

@@ -8,14 +8,14 @@ use std::fs;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
-use wire::{Difference, Note, Opening, code};
+use wire::{Difference, FirewallRule, Note, code};
 
 use super::frontends::{self, Frontend, MARK, Place};
 use super::{Blocked, docker, find_blocked, nftables_file, policies};
 use crate::Error;
-use crate::command::{self, SHORT};
+use crate::command::{self, DEFAULT_TIMEOUT};
 use crate::resources::{holds_block, put_block, remove_block, with_block};
-use crate::store::{Before, Store};
+use crate::store::{OriginalState, Store};
 
 const MARKER: &str = "openings";
 const KEY: &str = "openings:firewall";
@@ -27,7 +27,7 @@ const RECORD: &str = "openings.json";
 struct AddedRules {
     #[serde(rename = "keeper")]
     frontend: Frontend,
-    openings: Vec<Opening>,
+    openings: Vec<FirewallRule>,
     place: Place,
     /// The file with the rules of nftables, unless it is the default one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -55,12 +55,12 @@ pub(super) fn is_manageable(blocked: &Blocked) -> bool {
 }
 
 /// Blocked traffic that a run must handle. Optional traffic is ignored if Quorate cannot manage the firewall.
-fn blocking(openings: &[Opening]) -> Option<Blocked> {
+fn blocking(openings: &[FirewallRule]) -> Option<Blocked> {
     find_blocked(openings)
         .filter(|blocked| is_manageable(blocked) || blocked.refused.iter().any(|opening| !opening.optional))
 }
 
-pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error> {
+pub fn observe(store: &Store, openings: &[FirewallRule]) -> Result<Difference, Error> {
     let opened: Option<AddedRules> = store.read(RECORD)?;
     let blocked = blocking(openings);
     let lasts = |o: &AddedRules| o.frontend != Frontend::Nftables || holds_block(&o.rules_file(), MARKER, &block(o));
@@ -77,16 +77,16 @@ pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error>
 }
 
 /// Fails if required traffic is blocked by a firewall to which no persistent rule can be added.
-pub fn ensure_manageable(openings: &[Opening]) -> Result<(), Error> {
+pub fn ensure_manageable(openings: &[FirewallRule]) -> Result<(), Error> {
     let unmanageable = blocking(openings).filter(|blocked| !is_manageable(blocked));
     unmanageable.map_or(Ok(()), |blocked| Err(blocked_error(code::FIREWALL_UNMANAGED, &blocked)))
 }
 
 /// Adds rules for all openings, because it is unknown which ones the operator has allowed and may block again.
-pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), Error> {
+pub fn apply(store: &Store, cluster: &str, openings: &[FirewallRule]) -> Result<(), Error> {
     ensure_manageable(openings)?;
     let mut blocked = blocking(openings);
-    store.own(cluster, KEY, || Ok(Before::Nothing))?;
+    store.record_original(cluster, KEY, || Ok(OriginalState::Nothing))?;
     // Docker often runs alongside another firewall, which is the one that gets recorded.
     if docker::open(openings)? {
         blocked = blocking(openings);
@@ -204,7 +204,7 @@ fn open_nftables(opened: &AddedRules) -> Result<(), Error> {
     put_block(rules, MARKER, &block(opened))?;
     // A file that does not load would leave the host without a firewall after its next start. So it is checked
     // in place too, for hosts on which the candidate could not be staged.
-    if let Err(error) = command::succeed("nft", &["--check", "--file", &rules.to_string_lossy()], SHORT) {
+    if let Err(error) = command::succeed("nft", &["--check", "--file", &rules.to_string_lossy()], DEFAULT_TIMEOUT) {
         remove_block(rules, MARKER)?;
         return Err(error);
     }
@@ -221,7 +221,7 @@ fn deletion_commands(place: &Place) -> Vec<String> {
         let words: Vec<&str> =
             ["--handle", "list", "chain"].into_iter().chain(table.split(' ')).chain([&**chain]).collect();
         // If the chain no longer exists, there is nothing to delete.
-        let listed = command::succeed("nft", &words, SHORT).map(|o| o.stdout).unwrap_or_default();
+        let listed = command::succeed("nft", &words, DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default();
         for handle in listed.lines().filter(|l| l.contains(&mark)).filter_map(|l| l.rsplit_once("# handle ")) {
             deletions.push(format!("delete rule {table} {chain} handle {}", handle.1.trim()));
         }
@@ -231,16 +231,17 @@ fn deletion_commands(place: &Place) -> Vec<String> {
 
 /// Applies all changes in one transaction.
 fn nft(changes: &[String]) -> Result<(), Error> {
-    command::succeed("nft", &[&changes.join("\n")], SHORT).map(drop)
+    command::succeed("nft", &[&changes.join("\n")], DEFAULT_TIMEOUT).map(drop)
 }
 
 fn ufw(rule: &[String], after: &[&str]) -> Result<(), Error> {
     let words: Vec<&str> = rule.iter().map(String::as_str).chain(after.iter().copied()).collect();
-    command::succeed("ufw", &words, SHORT).map(drop)
+    command::succeed("ufw", &words, DEFAULT_TIMEOUT).map(drop)
 }
 
 fn default_zone() -> Result<String, Error> {
-    command::succeed("firewall-cmd", &["--get-default-zone"], SHORT).map(|output| output.stdout.trim().to_owned())
+    command::succeed("firewall-cmd", &["--get-default-zone"], DEFAULT_TIMEOUT)
+        .map(|output| output.stdout.trim().to_owned())
 }
 
 /// Changes the permanent and the runtime configuration. A reload would discard the operator's runtime-only rules.
@@ -253,7 +254,7 @@ fn each_rich_rule(zone: Option<&str>, rules: &[String], verb: &str) -> Result<()
     for permanent in [Some("--permanent"), None] {
         let words: Vec<&str> =
             permanent.into_iter().chain(zone.as_deref()).chain(rules.iter().map(String::as_str)).collect();
-        command::succeed("firewall-cmd", &words, SHORT)?;
+        command::succeed("firewall-cmd", &words, DEFAULT_TIMEOUT)?;
     }
     Ok(())
 }

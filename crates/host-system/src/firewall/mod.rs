@@ -24,11 +24,11 @@ use std::net::IpAddr;
 
 use net::probes::ProbeResult;
 use wire::facts::Interface;
-use wire::{HOSTS_ONLY, Note, Opening, Refusal, Traffic};
+use wire::{BlockedTraffic, FirewallRule, HOSTS_ONLY, Note, Traffic};
 
 pub use manage::{apply, ensure_manageable, observe, revert};
 
-use crate::command::{self, SHORT};
+use crate::command::{self, DEFAULT_TIMEOUT};
 use frontends::{Frontend, Place};
 use packet::{IP_IN_IP, Packet, TCP, UDP, VRRP};
 use rules::Table;
@@ -37,17 +37,17 @@ use rules::Table;
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Blocked {
     frontend: Frontend,
-    refused: Vec<Opening>,
+    refused: Vec<FirewallRule>,
     place: Place,
 }
 
 /// Evaluates the kernel's active rules; `None` if they block none of the openings.
-pub fn refusal(openings: &[Opening]) -> Option<Refusal> {
+pub fn refusal(openings: &[FirewallRule]) -> Option<BlockedTraffic> {
     find_blocked(openings).map(to_refusal)
 }
 
-fn to_refusal(blocked: Blocked) -> Refusal {
-    Refusal {
+fn to_refusal(blocked: Blocked) -> BlockedTraffic {
+    BlockedTraffic {
         by: blocked.frontend.name().to_owned(),
         lines: blocked.frontend.lines(&blocked.refused, &blocked.place),
         manageable: manage::is_manageable(&blocked),
@@ -56,7 +56,7 @@ fn to_refusal(blocked: Blocked) -> Refusal {
 }
 
 /// [`refusal`] as a probe. It also reports client ports that are open only to the cluster's hosts.
-pub fn probe_allowed(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
+pub fn probe_allowed(openings: &[FirewallRule], vips: &[IpAddr]) -> ProbeResult {
     let (tables, interfaces) = (tables(), crate::addresses::interfaces());
     let own = addresses(&interfaces);
     let in_zone = |blocked| with_zone(blocked, &interfaces, openings);
@@ -64,7 +64,7 @@ pub fn probe_allowed(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
         .map(in_zone)
         .map(to_refusal)
         .map_or_else(ProbeResult::good, |refusal| {
-            let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.what());
+            let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.describe_ports());
             ProbeResult::bad(note.with("lines", refusal.lines.join("\n")))
         });
     let inside = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
@@ -78,10 +78,10 @@ pub fn probe_allowed(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
 
 /// Describes the blocked traffic for a message.
 fn describe_blocked(blocked: &Blocked) -> String {
-    wire::firewall::what(&blocked.refused)
+    wire::firewall::describe_ports(&blocked.refused)
 }
 
-fn find_blocked(openings: &[Opening]) -> Option<Blocked> {
+fn find_blocked(openings: &[FirewallRule]) -> Option<Blocked> {
     let interfaces = crate::addresses::interfaces();
     Some(with_zone(arrival::evaluate_per_interface(&tables(), &interfaces, openings)?, &interfaces, openings))
 }
@@ -91,11 +91,14 @@ fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
 }
 
 /// For firewalld, adds the zones of the interfaces on which the other hosts connect.
-fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[Opening]) -> Blocked {
+fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[FirewallRule]) -> Blocked {
     if blocked.frontend == Frontend::Firewalld {
         let zone = |arrival: arrival::Arrival<'_>| {
-            let asked =
-                command::succeed("firewall-cmd", &[&format!("--get-zone-of-interface={}", arrival.interface)], SHORT);
+            let asked = command::succeed(
+                "firewall-cmd",
+                &[&format!("--get-zone-of-interface={}", arrival.interface)],
+                DEFAULT_TIMEOUT,
+            );
             (asked.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty()), arrival.subnet)
         };
         let mut zones = arrival::arrivals(interfaces, openings).into_iter().map(zone);
@@ -110,8 +113,9 @@ fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[Opening
 /// The active filter tables. Those of iptables are read with `iptables-save`, because nft cannot decode all their
 /// rules.
 fn tables() -> Vec<Table> {
-    let listed =
-        |program: &str, args: &[&str]| command::run(program, args, SHORT).map(|o| o.stdout).unwrap_or_default();
+    let listed = |program: &str, args: &[&str]| {
+        command::run(program, args, DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default()
+    };
     let ruleset = listed("nft", &["-j", "list", "ruleset"]);
     // iptables stores its tables either in nftables or in the legacy backend, which lists them in `/proc`.
     let none_in_nft = ruleset.contains("\"nftables\"") && !ruleset.contains("\"table\"");
@@ -133,11 +137,11 @@ fn tables() -> Vec<Table> {
 }
 
 /// Clients are assumed to use the same address family as the hosts.
-fn uses_ipv6(openings: &[Opening]) -> bool {
+fn uses_ipv6(openings: &[FirewallRule]) -> bool {
     openings.iter().flat_map(|o| &o.from).any(IpAddr::is_ipv6)
 }
 
-fn evaluate_tables(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Option<Blocked> {
+fn evaluate_tables(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[FirewallRule]) -> Option<Blocked> {
     let v6 = uses_ipv6(openings);
     let mut place = Place::default();
     let mut frontend = None;
@@ -201,7 +205,7 @@ fn evaluate_tables(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening
             Traffic::IpInIp => refuses_any(IP_IN_IP, None).then_some(Traffic::IpInIp),
             Traffic::Pods(_) | Traffic::PodsToHost(_) => None,
         };
-        refused.extend(what.map(|what| Opening { what, from, optional: opening.optional }));
+        refused.extend(what.map(|what| FirewallRule { what, from, optional: opening.optional }));
     }
     Some(Blocked { frontend: frontend?, refused, place })
 }

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use crate::command::{self, SHORT};
+use crate::command::{self, DEFAULT_TIMEOUT};
 
 /// Debian's file, and the only one that earlier releases changed.
 pub(super) fn default_path() -> PathBuf {
@@ -11,7 +11,11 @@ pub(super) fn default_path() -> PathBuf {
 
 /// The file that the unit loads. Without the unit, an administrator would load the default one by hand.
 pub(super) fn path() -> Option<PathBuf> {
-    let shown = command::succeed("systemctl", &["show", "--property=ExecStart", "--value", "nftables.service"], SHORT);
+    let shown = command::succeed(
+        "systemctl",
+        &["show", "--property=ExecStart", "--value", "nftables.service"],
+        DEFAULT_TIMEOUT,
+    );
     let commands = shown.ok()?.stdout;
     if commands.trim().is_empty() { Some(default_path()) } else { loaded_by(&commands) }
 }

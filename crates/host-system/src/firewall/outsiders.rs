@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use ipnet::IpNet;
-use wire::{Opening, Traffic};
+use wire::{FirewallRule, Traffic};
 
 use super::frontends::{Frontend, Place};
 use super::packet::{Packet, TCP};
@@ -18,7 +18,7 @@ const MAX_SOURCES: usize = 2000;
 pub(super) fn cluster_only_ports(
     tables: &[Table],
     inside: &BTreeSet<IpAddr>,
-    openings: &[Opening],
+    openings: &[FirewallRule],
 ) -> Vec<(u16, Blocked)> {
     let v6 = uses_ipv6(openings);
     let sources = outsiders(tables, inside, v6);
@@ -31,7 +31,7 @@ pub(super) fn cluster_only_ports(
                 place.chains.insert((table.name.clone(), chain.to_owned()));
             }
         }
-        let refused = vec![Opening::required(Traffic::Tcp([port].into()), BTreeSet::new())];
+        let refused = vec![FirewallRule::required(Traffic::Tcp([port].into()), BTreeSet::new())];
         Some((port, Blocked { frontend: frontend?, refused, place }))
     };
     let for_clients = openings.iter().filter(|o| o.from.is_empty()).filter_map(|o| match &o.what {

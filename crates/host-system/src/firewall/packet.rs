@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 use wire::kubernetes::BRIDGE;
-use wire::{Opening, Traffic};
+use wire::{FirewallRule, Traffic};
 
 pub const IP_IN_IP: u8 = 4;
 pub const TCP: u8 = 6;
@@ -83,7 +83,7 @@ pub enum Side {
 }
 
 /// The first packets of the connections that an opening for pods allows; `None` for other openings.
-pub fn pod_packets(opening: &Opening, own: &BTreeSet<IpAddr>) -> Option<Vec<Packet>> {
+pub fn pod_packets(opening: &FirewallRule, own: &BTreeSet<IpAddr>) -> Option<Vec<Packet>> {
     let (Traffic::Pods(network) | Traffic::PodsToHost(network)) = &opening.what else { return None };
     let network = network.parse().ok()?;
     let packet = |path, source, (protocol, port)| Packet {

@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use wire::{Opening, Traffic};
+use wire::{FirewallRule, Traffic};
 
 /// Each pod network, with the nodes that may connect to it.
-pub fn networks(openings: &[Opening]) -> impl Iterator<Item = (&String, &BTreeSet<IpAddr>)> {
+pub fn networks(openings: &[FirewallRule]) -> impl Iterator<Item = (&String, &BTreeSet<IpAddr>)> {
     openings.iter().filter_map(|opening| match &opening.what {
         Traffic::Pods(network) => Some((network, &opening.from)),
         _ => None,
@@ -17,7 +17,7 @@ pub fn networks(openings: &[Opening]) -> impl Iterator<Item = (&String, &BTreeSe
 }
 
 /// The match of each rule.
-pub fn nftables(openings: &[Opening]) -> Vec<String> {
+pub fn nftables(openings: &[FirewallRule]) -> Vec<String> {
     let rules = |(pods, nodes)| {
         [
             format!("ip saddr {{ {} }} ip daddr {pods}", listed(nodes, ", ")),
@@ -30,7 +30,7 @@ pub fn nftables(openings: &[Opening]) -> Vec<String> {
 }
 
 /// The match of each rule.
-pub fn iptables(openings: &[Opening]) -> Vec<String> {
+pub fn iptables(openings: &[FirewallRule]) -> Vec<String> {
     let rules = |(pods, nodes)| {
         [
             format!("-s {pods}"),
@@ -42,7 +42,7 @@ pub fn iptables(openings: &[Opening]) -> Vec<String> {
 }
 
 /// ufw accepts replies by itself, and kube-proxy accepts NodePort traffic in the same chain.
-pub fn ufw(openings: &[Opening]) -> Vec<String> {
+pub fn ufw(openings: &[FirewallRule]) -> Vec<String> {
     let mut rules = Vec::new();
     for (pods, nodes) in networks(openings) {
         rules.push(format!("route allow from {pods}"));

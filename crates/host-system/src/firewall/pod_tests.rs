@@ -28,11 +28,11 @@ const UFW: &str = ":ufw-before-forward - [0:0]
 const FROM_PODS: &str = "-A FORWARD -s 10.244.0.0/16 -j ACCEPT\n";
 const FROM_NODE: &str = "-A FORWARD -s 10.0.0.2/32 -d 10.244.0.0/16 -j ACCEPT\n";
 
-fn needed() -> Vec<Opening> {
+fn needed() -> Vec<FirewallRule> {
     let nodes = ["10.0.0.1", "10.0.0.2"].map(|node| node.parse().unwrap()).into();
     vec![
-        Opening::required(Traffic::Pods(PODS.to_owned()), nodes),
-        Opening { what: Traffic::PodsToHost(PODS.to_owned()), from: BTreeSet::new(), optional: true },
+        FirewallRule::required(Traffic::Pods(PODS.to_owned()), nodes),
+        FirewallRule { what: Traffic::PodsToHost(PODS.to_owned()), from: BTreeSet::new(), optional: true },
     ]
 }
 

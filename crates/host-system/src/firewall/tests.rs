@@ -24,14 +24,18 @@ fn rule(chain: &str, statements: &str) -> String {
     format!(r#", {{"rule": {{"family": "inet", "table": "filter", "chain": "{chain}", "expr": [{statements}]}}}}"#)
 }
 
-fn ports(ports: &[u16], from: &[&str]) -> Opening {
+fn ports(ports: &[u16], from: &[&str]) -> FirewallRule {
     let from = from.iter().map(|a| a.parse().unwrap()).collect();
-    Opening::required(Traffic::Tcp(ports.iter().copied().collect()), from)
+    FirewallRule::required(Traffic::Tcp(ports.iter().copied().collect()), from)
 }
 
-fn needed() -> Vec<Opening> {
+fn needed() -> Vec<FirewallRule> {
     let from = ["10.0.0.2".parse().unwrap()].into();
-    vec![ports(&[2379, 2380], &["10.0.0.1", "10.0.0.2"]), ports(&[80], &[]), Opening::required(Traffic::Vrrp, from)]
+    vec![
+        ports(&[2379, 2380], &["10.0.0.1", "10.0.0.2"]),
+        ports(&[80], &[]),
+        FirewallRule::required(Traffic::Vrrp, from),
+    ]
 }
 
 /// The frontend and the traffic that it blocks on the host 10.0.0.1.
@@ -193,7 +197,7 @@ fn ports_open_only_to_cluster_hosts_are_detected() {
 
 #[test]
 fn a_tcp_rule_does_not_open_a_udp_port() {
-    let ntp = [Opening::required(Traffic::Udp([123].into()), ["10.0.0.2".parse().unwrap()].into())];
+    let ntp = [FirewallRule::required(Traffic::Udp([123].into()), ["10.0.0.2".parse().unwrap()].into())];
     let lines = |tables: &[Table]| {
         evaluate_tables(tables, &BTreeSet::new(), &ntp)
             .map(|blocked| blocked.frontend.lines(&blocked.refused, &blocked.place))

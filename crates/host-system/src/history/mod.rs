@@ -30,19 +30,19 @@ const MAX_QUEUED_REPAIRS: usize = 256;
 static REPAIR_QUEUE: OnceLock<SyncSender<(Duration, Event)>> = OnceLock::new();
 
 /// Records something that a daemon or timer did. A failure must not affect that work, so it is only logged.
-pub fn notice(topic: Topic, component: Option<&str>, note: Note) {
+pub fn record_event(topic: Topic, component: Option<&str>, note: Note) {
     if let Err(error) = append(Event::Notice { topic, component: component.map(str::to_owned), note }) {
         tracing::warn!(%error, "cannot add an event to the history");
     }
 }
 
-/// Like [`notice`], for a daemon that repairs the cluster and must not block on a disk.
-pub fn notice_repair(component: Option<&'static str>, note: Note) {
+/// Like [`record_event`], for a daemon that repairs the cluster and must not block on a disk.
+pub fn record_repair(component: Option<&'static str>, note: Note) {
     if let Some(queue) = REPAIR_QUEUE.get() {
         let event = Event::Notice { topic: Topic::Repair, component: component.map(str::to_owned), note };
         let _ = queue.try_send((clock::now(), event));
     } else {
-        let _ = std::thread::Builder::new().spawn(move || notice(Topic::Repair, component, note));
+        let _ = std::thread::Builder::new().spawn(move || record_event(Topic::Repair, component, note));
     }
 }
 

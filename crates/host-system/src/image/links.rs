@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io};
 
-use wire::engines::{BOUND, ENGINES, HostLinks, OF_SERVICES};
+use wire::engines::{BIND_MOUNTS, ENGINES, HostLinks, SERVICES_ROOT};
 
 use super::{INTO_USR, images, verity};
 use crate::mounts;
@@ -54,7 +54,7 @@ pub(crate) fn targets() -> BTreeSet<PathBuf> {
 
 /// Each target in `/usr` with its mount points in an image.
 fn mount_points(image: &Path, targets: &BTreeSet<PathBuf>) -> Vec<(PathBuf, PathBuf)> {
-    let roots = [image.join("usr"), image.join(OF_SERVICES).join("usr")];
+    let roots = [image.join("usr"), image.join(SERVICES_ROOT).join("usr")];
     let below = targets.iter().filter_map(|target| Some((target, target.strip_prefix("/usr").ok()?)));
     below.flat_map(|(target, below)| roots.iter().map(move |usr| (target.clone(), usr.join(below)))).collect()
 }
@@ -77,7 +77,10 @@ pub(super) fn prepare(image: &Path) -> io::Result<()> {
 }
 
 fn is_visible(path: &Path) -> bool {
-    BOUND.iter().chain(&["/dev", "/proc", "/sys", "/tmp", "/usr/local"]).any(|directory| path.starts_with(directory))
+    BIND_MOUNTS
+        .iter()
+        .chain(&["/dev", "/proc", "/sys", "/tmp", "/usr/local"])
+        .any(|directory| path.starts_with(directory))
 }
 
 struct Search<'r> {

@@ -25,13 +25,14 @@ use std::time::Duration;
 
 use md5::{Digest, Md5};
 use wire::engines::{
-    CURRENT, Condition, DECLARED, DESCRIPTION, ENGINES, Image, PROGRAMS, Packaged, SETTINGS, Setup, directory, settings,
+    CURRENT, Condition, DESCRIPTION, ENGINES, Image, PROGRAMS, Packaged, SETTINGS, Setup, TMPFILES_PREFIX, directory,
+    settings,
 };
 use wire::{Architecture, Difference, Note};
 
 use crate::difference::{change, differs};
 use crate::resources::unit;
-use crate::store::{Before, Store, hex};
+use crate::store::{OriginalState, Store, hex};
 use crate::{Error, command};
 
 use programs::{install_wrappers, remove_wrappers};
@@ -134,7 +135,7 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
         return Err(Error::Noted(Note::new("engines-lack").with("package", package)));
     };
     let guard = lock();
-    store.own(cluster, &format!("package:{package}"), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &format!("package:{package}"), || Ok(OriginalState::Nothing))?;
     record_owners(store, cluster, &packaged.setup)?;
     let before =
         store.read::<BTreeMap<String, String>>(PACKAGE_IMAGES_FILE)?.and_then(|taken| taken.get(package).cloned());
@@ -163,7 +164,9 @@ fn record_owners(store: &Store, cluster: &str, setup: &Setup) -> Result<(), Erro
         let (owner, group) = crate::resources::owner_of(&metadata);
         if path.starts_with("/var/lib/") && owner != new_owner && owner != "root" {
             let mode = metadata.permissions().mode() & 0o7777;
-            store.own(cluster, &format!("owner:{path}"), || Ok(Before::Directory { mode, owner, group }))?;
+            store.record_original(cluster, &format!("owner:{path}"), || {
+                Ok(OriginalState::Directory { mode, owner, group })
+            })?;
         }
     }
     Ok(())
@@ -175,7 +178,7 @@ pub fn provides(store: &Store, package: &str) -> Result<bool, Error> {
 }
 
 /// The root of the image that a package comes from.
-pub fn of(package: &str) -> Option<PathBuf> {
+pub fn root_of_package(package: &str) -> Option<PathBuf> {
     let taken: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(PACKAGE_IMAGES_FILE).ok()??;
     taken.get(package).map(|digest| directory(digest))
 }
@@ -194,7 +197,7 @@ pub(crate) fn hand_over_to_distribution(store: &Store, package: &str) -> Result<
             store.disown(&format!("file:{path}"))?;
         }
     }
-    let declared = format!("{DECLARED}{package}.conf");
+    let declared = format!("{TMPFILES_PREFIX}{package}.conf");
     let _ = fs::remove_file(&declared);
     store.disown(&format!("file:{declared}"))?;
     if taken.is_empty() {
@@ -215,7 +218,7 @@ fn set_up(root: &Path, setup: &Setup, before: Option<&Path>) -> Result<(), Error
         fs::write(&file, text).map_err(Error::file("cannot write", &file))?;
         let name = file.display().to_string();
         let arguments: Vec<&str> = [&[WITHOUT_DYNAMIC_USERS, program], flag, &[&name]].concat();
-        let done = command::succeed("env", &arguments, command::SHORT);
+        let done = command::succeed("env", &arguments, command::DEFAULT_TIMEOUT);
         let _ = fs::remove_file(&file);
         done.map(|_| ())
     };

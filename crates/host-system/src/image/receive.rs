@@ -9,7 +9,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError, mpsc};
 
 use net::hash;
 use wire::Note;
-use wire::engines::{BOUND, Condition, ENGINES, directory, no_room};
+use wire::engines::{BIND_MOUNTS, Condition, ENGINES, directory, space_error};
 
 use super::{INTO_USR, PACKAGE_IMAGES_FILE, condition, create_public_dir, discard, flush, images, run_in, verity};
 use crate::store::Store;
@@ -66,7 +66,7 @@ pub fn receive(
     begun.iter_mut().for_each(|begun| begun.extend_from_slice(data));
     let (at, data) = begun.as_deref().map_or((at, data), |all| (0, all));
     if at == 0
-        && let Some(note) = no_room(size, free_bytes()?)
+        && let Some(note) = space_error(size, free_bytes()?)
     {
         return Err(Error::Noted(note));
     }
@@ -140,7 +140,8 @@ fn install_unpacked(digest: &str, unpacked: &Path, throttle: bool) -> Result<(),
         Ok(_) => {}
         Err(error) => {
             let why = format!("the image is kept without dm-verity: {error}");
-            let _ = command::run("systemd-cat", &["--identifier=quorate-engines", "echo", &why], command::SHORT);
+            let _ =
+                command::run("systemd-cat", &["--identifier=quorate-engines", "echo", &why], command::DEFAULT_TIMEOUT);
         }
     }
     flush(unpacked).map_err(Error::file("cannot sync", unpacked))?;
@@ -227,7 +228,7 @@ fn prune(store: &Store, new: &str) -> Result<(), Error> {
 /// Creates the mount points for the host's directories, and the symlinks into `/usr`.
 fn create_skeleton(root: &Path) -> Result<(), Error> {
     create_public_dir(root)?;
-    for path in BOUND.iter().chain(&["/dev", "/proc", "/sys", "/tmp"]) {
+    for path in BIND_MOUNTS.iter().chain(&["/dev", "/proc", "/sys", "/tmp"]) {
         let place = root.join(path.trim_start_matches('/'));
         fs::create_dir_all(&place).map_err(Error::file("cannot create the directory", &place))?;
     }

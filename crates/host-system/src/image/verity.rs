@@ -15,7 +15,7 @@ use wire::engines::{Condition, ENGINES};
 
 use super::programs::loader_command;
 use super::{ENV_PROGRAM, SETUP_TIMEOUT, create_public_dir, flush, images};
-use crate::command::{self, SHORT};
+use crate::command::{self, DEFAULT_TIMEOUT};
 use crate::resources::unit;
 use crate::{Error, mounts, selinux, store};
 
@@ -62,7 +62,7 @@ pub(super) fn is_removed_copy_open(root: &Path) -> bool {
 /// The program with which this host could open an image early in every boot.
 fn opener() -> Option<&'static str> {
     let opener = OPENERS.into_iter().find(|path| Path::new(path).exists())?;
-    let succeeds = |program, words: &[&str]| command::succeed(program, words, SHORT).ok();
+    let succeeds = |program, words: &[&str]| command::succeed(program, words, DEFAULT_TIMEOUT).ok();
     if unit_file(TEMPLATE).is_symlink() || succeeds("systemd-detect-virt", &["--container"]).is_some() {
         return None;
     }
@@ -181,7 +181,7 @@ pub(super) fn remove(root: &Path) -> Result<(), Error> {
     let file = unit_file(&name);
     if file.exists() {
         command::succeed("systemctl", &["disable", "--now", &name], SETUP_TIMEOUT)?;
-        let _ = command::run("systemctl", &["reset-failed", &name], SHORT);
+        let _ = command::run("systemctl", &["reset-failed", &name], DEFAULT_TIMEOUT);
         fs::remove_file(&file).map_err(Error::file("cannot remove", &file))?;
     }
     if files.exists() {

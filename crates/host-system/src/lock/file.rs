@@ -53,7 +53,7 @@ mod tests {
     use wire::{LockGrant, LockRequest};
 
     use super::*;
-    use crate::lock::{check_fencing_token, look, request};
+    use crate::lock::{check_fencing_token, read_status, request};
 
     /// The field of the lock file that earlier releases require.
     #[derive(Debug, Deserialize)]
@@ -77,7 +77,7 @@ mod tests {
 
         exclude_earlier_releases(&store).unwrap();
         assert!(is_excluded());
-        let (token, holder) = look(&store).unwrap();
+        let (token, holder) = read_status(&store).unwrap();
         assert_eq!((token, holder.unwrap().run.as_str()), (7, "one"));
         assert!(matches!(acquire(8, "two"), LockGrant::Refused(_)));
 

@@ -6,7 +6,7 @@ use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::Note;
 use wire::probe::{CLOCK_AHEAD, STRATUM};
 
@@ -32,7 +32,7 @@ struct Sample {
 pub fn probe_offset(own: SocketAddr, sources: &[SocketAddr]) -> ProbeResult {
     let (own, others) = std::thread::scope(|scope| {
         let asked: Vec<_> = sources.iter().map(|source| scope.spawn(|| query(*source, SOURCE_TIMEOUT))).collect();
-        (query(own, LIMIT), asked.into_iter().filter_map(|thread| thread.join().ok()?.ok()?).collect())
+        (query(own, PROBE_TIMEOUT), asked.into_iter().filter_map(|thread| thread.join().ok()?.ok()?).collect())
     });
     assess_samples(own, others)
 }

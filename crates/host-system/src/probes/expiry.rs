@@ -34,7 +34,8 @@ fn find(directories: &[PathBuf]) -> Vec<PathBuf> {
 fn report(chains: Vec<PathBuf>, now: OffsetDateTime) -> ProbeResult {
     let expiry = |path: PathBuf| {
         // Only the leaf and its issuer: clients ignore an expired cross-signature further up.
-        let until = pki::each(&fs::read_to_string(&path).ok()?).take(2).filter_map(pki::valid_until).min()?;
+        let until =
+            pki::split_certificates(&fs::read_to_string(&path).ok()?).take(2).filter_map(pki::valid_until).min()?;
         Some((until, path))
     };
     let Some((until, path)) = chains.into_iter().filter_map(expiry).min() else { return ProbeResult::good() };

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::Note;
 
 use crate::command;
 
 pub fn expected(run: &[String], input: Option<&Path>, prints: &str) -> ProbeResult {
     let name = run.join(" ");
-    match command::run_argv_with_input_file(run, input, LIMIT) {
+    match command::run_argv_with_input_file(run, input, PROBE_TIMEOUT) {
         Ok(output) if output.success && output.stdout.contains(prints) => {
             let numbers = output.stdout.lines().filter_map(|line| line.split_once('='));
             numbers.fold(ProbeResult::good(), |seen, (name, value)| seen.reading(name.trim(), value.trim()))

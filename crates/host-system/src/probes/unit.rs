@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::{Note, code};
 
 use crate::{command, processes, systemd};
@@ -77,7 +77,7 @@ fn lock() -> std::sync::MutexGuard<'static, BTreeMap<String, (String, Instant)>>
 /// systemd's ActiveState.
 pub fn state(unit: &str) -> Result<String, crate::Error> {
     // `is-active` exits with an error for every state except "active", so only its output is used.
-    command::run("systemctl", &["is-active", "--", unit], LIMIT).map(|o| o.stdout.trim().to_owned())
+    command::run("systemctl", &["is-active", "--", unit], PROBE_TIMEOUT).map(|o| o.stdout.trim().to_owned())
 }
 
 #[cfg(test)]

@@ -4,10 +4,10 @@ use std::os::unix::fs::{MetadataExt, lchown};
 use std::sync::{Mutex, PoisonError};
 
 use wire::service::AccountId;
-use wire::{Difference, Touch};
+use wire::{Difference, UnitTrigger};
 
 use super::{change, unit};
-use crate::store::{Before, Store};
+use crate::store::{OriginalState, Store};
 use crate::{Error, command, names};
 
 /// Two steps may need the same account. Concurrent `useradd` calls both succeed, and the second changes the IDs that
@@ -28,7 +28,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
     if account_exists(name) {
         return Ok(());
     }
-    store.own(cluster, &format!("user:{name}"), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &format!("user:{name}"), || Ok(OriginalState::Nothing))?;
     add(name, &["--user-group"])
 }
 
@@ -38,7 +38,7 @@ fn add(name: &str, options: &[&str]) -> Result<(), Error> {
 }
 
 fn run(program: &str, arguments: &[&str]) -> Result<(), Error> {
-    command::succeed(program, arguments, command::SHORT).map(drop)
+    command::succeed(program, arguments, command::DEFAULT_TIMEOUT).map(drop)
 }
 
 pub fn observe_numbered(name: &str, id: AccountId) -> Difference {
@@ -51,15 +51,23 @@ pub fn observe_numbered(name: &str, id: AccountId) -> Difference {
 }
 
 /// Creates or renumbers an account. The account itself changes last, so an interrupted run is repeated in full.
-pub fn apply_numbered(store: &Store, cluster: &str, name: &str, id: AccountId, units: &[Touch]) -> Result<(), Error> {
+pub fn apply_numbered(
+    store: &Store,
+    cluster: &str,
+    name: &str,
+    id: AccountId,
+    units: &[UnitTrigger],
+) -> Result<(), Error> {
     // usermod refuses an account that has processes.
-    for touch in units.iter().filter(|touch| !unit::at_rest(&touch.unit)) {
+    for touch in units.iter().filter(|touch| !unit::is_stopped(&touch.unit)) {
         unit::systemctl("stop", &touch.unit)?;
     }
     let _one = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let (uid, gid) = (id.uid.to_string(), id.gid.to_string());
     let exists = account_exists(name);
-    store.own(cluster, &format!("user:{name}"), || Ok(if exists { Before::Present } else { Before::Nothing }))?;
+    store.record_original(cluster, &format!("user:{name}"), || {
+        Ok(if exists { OriginalState::Present } else { OriginalState::Nothing })
+    })?;
     match names::number(names::GROUPS, name) {
         None => run("groupadd", &["--gid", &gid, name])?,
         Some(former) if former != id.gid => {

@@ -8,7 +8,7 @@ use wire::backup::Credentials;
 
 use super::{change, differs, file};
 use crate::Error;
-use crate::store::{self, Before, Store};
+use crate::store::{self, OriginalState, Store};
 
 const MODE: u32 = 0o600;
 
@@ -33,6 +33,6 @@ pub fn observe(path: &Path, credentials: Option<&Credentials>) -> Result<Differe
 
 pub fn apply(store: &Store, cluster: &str, path: &Path, credentials: Option<&Credentials>) -> Result<(), Error> {
     // Recorded as a new file, so that removal deletes it: any earlier file at this path was Quorate's too.
-    store.own(cluster, &format!("file:{}", path.display()), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &format!("file:{}", path.display()), || Ok(OriginalState::Nothing))?;
     store::replace_with(path, text(credentials)?.as_bytes(), MODE, |f| file::set_owner(f, "root", "root"))
 }

@@ -10,7 +10,7 @@ use wire::{Change, Difference, Note};
 
 use super::{change, differs};
 use crate::Error;
-use crate::store::{self, Before, Store};
+use crate::store::{self, OriginalState, Store};
 
 const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -74,7 +74,7 @@ pub fn holds(path: &Path, marker: &str, content: &str) -> bool {
 }
 
 pub fn apply(store: &Store, cluster: &str, path: &Path, marker: &str, content: &str) -> Result<(), Error> {
-    store.own(cluster, &format!("block:{}:{marker}", path.display()), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &format!("block:{}:{marker}", path.display()), || Ok(OriginalState::Nothing))?;
     put(path, marker, content)
 }
 

@@ -17,10 +17,10 @@ pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
         return Ok(Difference::Missing);
     };
     // A chain that was issued before the root was included stays without it until it is renewed.
-    let root_of = pki::first(&wanted.root);
+    let root_of = pki::first_certificate(&wanted.root);
     let text = text.strip_suffix(root_of).filter(|_| wanted.with_root && !root_of.is_empty()).unwrap_or(&text);
     let mut changes = Vec::new();
-    if !pki::fits(text, &secret) {
+    if !pki::key_matches(text, &secret) {
         changes.push(change("certificate", "of another key", "renewed"));
     }
     let reason =
@@ -30,8 +30,8 @@ pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
     }
     let present = fs::read_to_string(&root).unwrap_or_default();
     if present != wanted.root {
-        let former = pki::each(&present).any(|root| !wanted.root.contains(root));
-        let new = pki::each(&wanted.root).any(|root| !present.contains(root));
+        let former = pki::split_certificates(&present).any(|root| !wanted.root.contains(root));
+        let new = pki::split_certificates(&wanted.root).any(|root| !present.contains(root));
         // The same roots in another order do not count as a root change.
         let aspect = if former {
             FORMER_ROOT
@@ -78,7 +78,7 @@ pub fn apply(store: &Store, cluster: &str, wanted: &Certificate) -> Result<(), E
     }
     // The key last: a crash before it leaves a pair that does not match and is recreated.
     file::apply(store, cluster, &root, wanted.root.as_bytes(), "root", group, 0o644)?;
-    let handed_out = issued.chain.clone() + if wanted.with_root { pki::first(&wanted.root) } else { "" };
+    let handed_out = issued.chain.clone() + if wanted.with_root { pki::first_certificate(&wanted.root) } else { "" };
     file::apply(store, cluster, &chain, handed_out.as_bytes(), "root", group, 0o644)?;
     file::apply(store, cluster, &key, issued.key.expose().as_bytes(), &wanted.owner, group, 0o400)
 }

@@ -6,8 +6,8 @@ use wire::Difference;
 
 use super::{change, differs};
 use crate::Error;
-use crate::command::{self, SHORT};
-use crate::store::{Before, Store};
+use crate::command::{self, DEFAULT_TIMEOUT};
+use crate::store::{OriginalState, Store};
 
 /// The fields of [`wire::Resource::Command`].
 pub struct CommandSetting<'r> {
@@ -20,7 +20,7 @@ pub struct CommandSetting<'r> {
 }
 
 pub fn observe(shows: &[String], wanted: &str) -> Result<Difference, Error> {
-    let output = command::of_list(shows, None, SHORT)?;
+    let output = command::run_argv(shows, None, DEFAULT_TIMEOUT)?;
     if !output.success {
         return Ok(Difference::Missing);
     }
@@ -33,9 +33,9 @@ pub fn observe(shows: &[String], wanted: &str) -> Result<Difference, Error> {
 }
 
 pub fn apply(store: &Store, cluster: &str, resource: &CommandSetting<'_>) -> Result<(), Error> {
-    let undo = || Ok(Before::Unset { run: resource.unsets.to_vec() });
-    store.own(cluster, &format!("command:{}", resource.name), undo)?;
-    let output = command::of_list(resource.sets, resource.input, SHORT)?;
+    let undo = || Ok(OriginalState::Unset { run: resource.unsets.to_vec() });
+    store.record_original(cluster, &format!("command:{}", resource.name), undo)?;
+    let output = command::run_argv(resource.sets, resource.input, DEFAULT_TIMEOUT)?;
     let failed = |outcome: &str, message: &str| Error::Command {
         program: resource.sets.join(" "),
         outcome: outcome.to_owned(),
@@ -58,7 +58,7 @@ pub fn revert(unsets: &[String]) -> Result<bool, Error> {
         return Ok(false);
     }
     // A failure is ignored: the engine may already be gone, and the setting with it.
-    Ok(command::of_list(unsets, None, SHORT).is_ok_and(|output| output.success))
+    Ok(command::run_argv(unsets, None, DEFAULT_TIMEOUT).is_ok_and(|output| output.success))
 }
 
 #[cfg(test)]
@@ -93,7 +93,7 @@ mod tests {
         // A value that does not take effect is an error, instead of being set again by every run.
         assert!(apply(&store, "demo", &wanted("eight")).is_err());
         let entry = store.manifest().unwrap().unwrap().entries.remove(0);
-        assert_eq!(entry.before, Before::Unset { run: unsets.clone() });
+        assert_eq!(entry.before, OriginalState::Unset { run: unsets.clone() });
         assert!(revert(&unsets).unwrap() && !file.exists());
         assert!(!revert(&unsets).unwrap() && !revert(&[]).unwrap());
         std::fs::remove_dir_all(directory).unwrap();

@@ -6,7 +6,7 @@ use std::time::Duration;
 use wire::{Difference, Note};
 
 use crate::Error;
-use crate::command::{self, SHORT};
+use crate::command::{self, DEFAULT_TIMEOUT};
 
 /// Allows for gigabytes over a slow link.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(1100);
@@ -16,7 +16,8 @@ fn program(docker: bool) -> &'static str {
 }
 
 pub fn observe(reference: &str, docker: bool) -> Difference {
-    let asked = command::run(program(docker), &["inspect", "--type=image", "--format={{.Id}}", reference], SHORT);
+    let asked =
+        command::run(program(docker), &["inspect", "--type=image", "--format={{.Id}}", reference], DEFAULT_TIMEOUT);
     if asked.is_ok_and(|output| output.success) { Difference::None } else { Difference::Missing }
 }
 

@@ -8,10 +8,10 @@ use std::path::Path;
 use nix::unistd::{Gid, Uid};
 use secret::Secret;
 use wire::Difference;
-use wire::service::Piece;
+use wire::service::SecretPiece;
 
 use super::{change, differs};
-use crate::store::{self, Before, Store};
+use crate::store::{self, OriginalState, Store};
 use crate::{Error, names};
 
 /// Contents above this size are compared but not shown.
@@ -59,7 +59,7 @@ pub fn observe(path: &Path, content: &str, owner: &str, group: &str, mode: u32) 
 /// Compares a file that contains a secret. The diff reveals no more of either version than the cluster file does.
 pub fn observe_secret(
     path: &Path,
-    (secret, pieces): (Option<&Secret>, &[Piece]),
+    (secret, pieces): (Option<&Secret>, &[SecretPiece]),
     owner: &str,
     group: &str,
     mode: u32,
@@ -78,8 +78,9 @@ pub fn observe_secret(
 }
 
 /// Both texts, masked for a diff. Lines that are no longer wanted are hidden, because they may contain an old secret.
-fn masked(present: &Secret, wanted: &Secret, pieces: &[Piece]) -> Option<(String, String)> {
-    let after: String = pieces.iter().map(|piece| if let Piece::Text(text) = piece { text } else { "***" }).collect();
+fn masked(present: &Secret, wanted: &Secret, pieces: &[SecretPiece]) -> Option<(String, String)> {
+    let after: String =
+        pieces.iter().map(|piece| if let SecretPiece::Text(text) = piece { text } else { "***" }).collect();
     let (lines, shown) = (wanted.expose().lines(), after.lines());
     if pieces.is_empty() || lines.clone().count() != shown.clone().count() {
         return None;
@@ -144,11 +145,11 @@ pub fn apply(
 
 /// Records the original state of a path in the manifest, and saves its content.
 pub(crate) fn record_original(store: &Store, cluster: &str, key: &str, path: &Path) -> Result<(), Error> {
-    store.own(cluster, key, || {
-        let Some(metadata) = metadata(path)? else { return Ok(Before::Nothing) };
+    store.record_original(cluster, key, || {
+        let Some(metadata) = metadata(path)? else { return Ok(OriginalState::Nothing) };
         let (owner, group) = owner_of(&metadata);
         let sha256 = store.save_replaced(&fs::read(path).map_err(Error::file("cannot read", path))?)?;
-        Ok(Before::File { sha256, mode: metadata.mode() & 0o7777, owner, group })
+        Ok(OriginalState::File { sha256, mode: metadata.mode() & 0o7777, owner, group })
     })
 }
 
@@ -160,12 +161,12 @@ pub fn apply_directory(
     group: &str,
     mode: u32,
 ) -> Result<(), Error> {
-    store.own(cluster, &format!("directory:{}", path.display()), || {
+    store.record_original(cluster, &format!("directory:{}", path.display()), || {
         Ok(match metadata(path)? {
-            None => Before::Nothing,
+            None => OriginalState::Nothing,
             Some(metadata) => {
                 let (owner, group) = owner_of(&metadata);
-                Before::Directory { mode: metadata.mode() & 0o7777, owner, group }
+                OriginalState::Directory { mode: metadata.mode() & 0o7777, owner, group }
             }
         })
     })?;
@@ -195,9 +196,9 @@ mod tests {
     fn a_diff_shows_neither_the_secret_nor_a_former_one() {
         let secret = |text: &str| Secret::new(text.to_owned());
         let pieces = [
-            Piece::Text("a\nkey=".into()),
-            Piece::Secret("key".into(), wire::service::Escape::None),
-            Piece::Text("\nb\n".into()),
+            SecretPiece::Text("a\nkey=".into()),
+            SecretPiece::Secret("key".into(), wire::service::Escape::None),
+            SecretPiece::Text("\nb\n".into()),
         ];
         let before = |present| masked(&secret(present), &secret("a\nkey=new\nb\n"), &pieces).unwrap();
         assert_eq!(before("a\nkey=old\n"), ("a\n(not shown)\n".to_owned(), "a\nkey=***\nb\n".to_owned()));

@@ -7,7 +7,7 @@ use wire::Difference;
 
 use super::{change, differs};
 use crate::Error;
-use crate::store::{Before, Store};
+use crate::store::{OriginalState, Store};
 
 fn path(key: &str) -> PathBuf {
     PathBuf::from("/proc/sys").join(key.replace('.', "/"))
@@ -25,7 +25,7 @@ pub fn observe(key: &str, value: &str) -> Result<Difference, Error> {
 }
 
 pub fn apply(store: &Store, cluster: &str, key: &str, value: &str) -> Result<(), Error> {
-    store.own(cluster, &format!("sysctl:{key}"), || Ok(Before::Value { text: read(key)? }))?;
+    store.record_original(cluster, &format!("sysctl:{key}"), || Ok(OriginalState::Value { text: read(key)? }))?;
     set(key, value)
 }
 

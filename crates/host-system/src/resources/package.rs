@@ -9,7 +9,7 @@ use std::time::Duration;
 use wire::{Difference, Note};
 
 use super::{change, differs};
-use crate::store::{Before, Store};
+use crate::store::{OriginalState, Store};
 use crate::{Error, command, image, store};
 
 /// Allows for a download over a slow link.
@@ -35,7 +35,7 @@ pub fn update() -> Result<String, String> {
     // Without `Error-Mode=any`, an unreachable source is not an error.
     let arguments = ["-q", "-o", "APT::Update::Error-Mode=any", "-o", "DPkg::Lock::Timeout=120", "update"];
     let done = command::succeed("apt-get", &arguments, INSTALL_TIMEOUT).map_err(|e| e.to_string())?;
-    let lists = command::succeed("apt-get", &["indextargets"], command::SHORT).map_err(|e| e.to_string())?;
+    let lists = command::succeed("apt-get", &["indextargets"], command::DEFAULT_TIMEOUT).map_err(|e| e.to_string())?;
     if lists.stdout.trim().is_empty() {
         return Err("no package source is configured in /etc/apt".to_owned());
     }
@@ -45,7 +45,7 @@ pub fn update() -> Result<String, String> {
 /// The version that apt would upgrade an installed package to, if any.
 fn upgrade_version(name: &str) -> Option<String> {
     let arguments = ["-q", "--simulate", "--no-install-recommends", "install", "--", name];
-    let stdout = command::run("apt-get", &arguments, command::SHORT).ok().filter(|done| done.success)?.stdout;
+    let stdout = command::run("apt-get", &arguments, command::DEFAULT_TIMEOUT).ok().filter(|done| done.success)?.stdout;
     parse_upgrade_version(&stdout, name)
 }
 
@@ -69,7 +69,7 @@ pub fn installed_or_candidate_versions(names: &[String]) -> BTreeMap<String, Str
     // Builds apt's caches in memory, so that the host's cache files are not changed.
     let in_memory = ["-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "policy"];
     let args: Vec<&str> = in_memory.into_iter().chain(names.iter().map(String::as_str)).collect();
-    command::run("apt-cache", &args, command::SHORT).map(|o| policy(&o.stdout)).unwrap_or_default()
+    command::run("apt-cache", &args, command::DEFAULT_TIMEOUT).map(|o| policy(&o.stdout)).unwrap_or_default()
 }
 
 /// Parses `apt-cache policy`: each package's name is followed by its installed and candidate versions.
@@ -109,7 +109,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
     // Steps on one host run in parallel, but share apt and the policy file.
     static INSTALL_LOCK: Mutex<()> = Mutex::new(());
     let _guard = INSTALL_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
-    store.own(cluster, &format!("package:{name}"), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &format!("package:{name}"), || Ok(OriginalState::Nothing))?;
     let _no_start = NoStartGuard::new(Path::new("/usr/sbin/policy-rc.d"))?;
     let failed = |error: Error| Error::Noted(Note::new("package-failed").with("package", name).with("error", error));
     // Packages that a power failure left half configured block apt.
@@ -140,19 +140,21 @@ fn install(name: &str) -> Result<(), Error> {
     // Installing a new package must not remove an existing one.
     let keep = versions(&[name.to_owned()]).is_empty().then_some("--no-remove");
     // A hold keeps the host's own upgrades from restarting an engine. This installation clears it, so it is restored.
-    let held = command::run("apt-mark", &["showhold", name], command::SHORT).is_ok_and(|o| !o.stdout.trim().is_empty());
+    let held = command::run("apt-mark", &["showhold", name], command::DEFAULT_TIMEOUT)
+        .is_ok_and(|o| !o.stdout.trim().is_empty());
     let through = held.then_some("--allow-change-held-packages");
     let args: Vec<&str> = OPTIONS.into_iter().chain(keep).chain(through).chain(["install", "--", name]).collect();
     let installed = command::succeed("apt-get", &args, INSTALL_TIMEOUT).map(drop);
     let held_again =
-        if held { command::succeed("apt-mark", &["hold", name], command::SHORT).map(drop) } else { Ok(()) };
+        if held { command::succeed("apt-mark", &["hold", name], command::DEFAULT_TIMEOUT).map(drop) } else { Ok(()) };
     installed.and(held_again)
 }
 
 /// The packages that apt would remove in order to install this one.
 pub fn displaced_by(name: &str) -> Vec<String> {
     let args = ["--simulate", "--no-install-recommends", "install", "--", name];
-    let stdout = command::run("apt-get", &args, command::SHORT).map(|output| output.stdout).unwrap_or_default();
+    let stdout =
+        command::run("apt-get", &args, command::DEFAULT_TIMEOUT).map(|output| output.stdout).unwrap_or_default();
     stdout.lines().filter_map(|line| Some(line.strip_prefix("Remv ")?.split(' ').next()?.to_owned())).collect()
 }
 

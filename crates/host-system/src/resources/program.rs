@@ -8,7 +8,7 @@ use wire::{Difference, PROGRAM};
 
 use super::{change, differs};
 use crate::Error;
-use crate::store::{Before, Store};
+use crate::store::{OriginalState, Store};
 
 /// The path of this helper. If another run has uploaded it again, the kernel reports the running file as deleted. Its
 /// name is its hash, so the new file is the same binary.
@@ -29,7 +29,7 @@ pub fn observe() -> Result<Difference, Error> {
 }
 
 pub fn apply(store: &Store, cluster: &str) -> Result<(), Error> {
-    store.own(cluster, &format!("program:{PROGRAM}"), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &format!("program:{PROGRAM}"), || Ok(OriginalState::Nothing))?;
     let path = Path::new(PROGRAM);
     if let Some(parent) = path.parent() {
         fs::create_dir_all(parent).map_err(Error::file("cannot create the directory", parent))?;

@@ -15,7 +15,7 @@ use crate::Error;
 use crate::difference::{change, differs};
 use crate::image::verity;
 use crate::selinux::{equivalence_file, is_enabled, label, relabel};
-use crate::store::{self, Before, Store};
+use crate::store::{self, OriginalState, Store};
 
 /// A path that gets the label of another.
 struct Equivalence {
@@ -88,7 +88,7 @@ pub fn observe() -> Result<Difference, Error> {
 
 pub fn apply(store: &Store, cluster: &str) -> Result<(), Error> {
     let Some(file) = equivalence_file() else { return Ok(()) };
-    store.own(cluster, &Resource::SelinuxLabels.key(), || Ok(Before::Nothing))?;
+    store.record_original(cluster, &Resource::SelinuxLabels.key(), || Ok(OriginalState::Nothing))?;
     store::replace(&file, with_own_lines(&read(&file)?).as_bytes(), 0o644)?;
     EQUIVALENCES.iter().try_for_each(|own| relabel(Path::new(own.path)))?;
     for (path, text) in verity::unadapted_units() {

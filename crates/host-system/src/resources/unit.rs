@@ -9,7 +9,7 @@ use std::time::Duration;
 use wire::{Difference, UnitEffect, UnitFacts, code};
 
 use super::{change, differs};
-use crate::store::{Before, Store};
+use crate::store::{OriginalState, Store};
 use crate::{Error, command, systemd};
 
 /// A unit's properties, as printed by `systemctl show`.
@@ -29,14 +29,14 @@ pub fn compare(store: &Store, name: &str, unit: &UnitFacts, enabled: bool, activ
     }
     if !is_as_wanted(&unit.active, active) {
         changes.push(change("active", &unit.active, if active { "active" } else { "inactive" }));
-    } else if active && let Some(effect) = store.debts()?.get(name) {
-        changes.push(change("owes", word(*effect), ""));
+    } else if active && let Some(effect) = store.pending_effects()?.get(name) {
+        changes.push(change("owes", effect_name(*effect), ""));
     }
     Ok(differs(changes))
 }
 
 /// The name of a pending reload or restart in a comparison.
-pub fn word(effect: UnitEffect) -> &'static str {
+pub fn effect_name(effect: UnitEffect) -> &'static str {
     match effect {
         UnitEffect::Reload => "reload",
         UnitEffect::Restart => "restart",
@@ -54,7 +54,7 @@ fn is_as_wanted(state: &str, active: bool) -> bool {
 }
 
 /// Whether systemd reports the unit as fully stopped: not running, starting or stopping.
-pub fn at_rest(name: &str) -> bool {
+pub fn is_stopped(name: &str) -> bool {
     // systemd keeps this link from before a service's first process starts until its last one has exited.
     let noted = fs::symlink_metadata(format!("/run/systemd/units/invocation:{name}")).is_ok();
     if name.ends_with(".service") && !noted {
@@ -78,8 +78,8 @@ pub fn prepare(
     let _one = RELOADING.lock().unwrap_or_else(PoisonError::into_inner);
     let shown = read_changed_units(name, shown)?;
     let unit = systemd::facts_from_properties(name, &shown);
-    store.own(cluster, &format!("unit:{name}"), || {
-        Ok(Before::Unit { enabled: unit.enabled, active: runs(&unit.active) })
+    store.record_original(cluster, &format!("unit:{name}"), || {
+        Ok(OriginalState::Unit { enabled: unit.enabled, active: runs(&unit.active) })
     })?;
     Ok((shown, unit))
 }
@@ -138,13 +138,13 @@ fn read_changed_units(name: &str, shown: Option<UnitProperties>) -> Result<UnitP
 
 /// Kills every process of a unit, and waits until it is inactive.
 pub fn kill(name: &str) -> Result<(), Error> {
-    let _ = command::run("systemctl", &["kill", "-s", "KILL", name], command::SHORT);
-    command::succeed("systemctl", &["stop", name], command::SHORT).map(|_| ())
+    let _ = command::run("systemctl", &["kill", "-s", "KILL", name], command::DEFAULT_TIMEOUT);
+    command::succeed("systemctl", &["stop", name], command::DEFAULT_TIMEOUT).map(|_| ())
 }
 
 pub fn enable(name: &str, enabled: bool) -> Result<(), Error> {
     let verb = if enabled { "enable" } else { "disable" };
-    command::succeed("systemctl", &["--no-reload", verb, name], command::SHORT).map(|_| ())
+    command::succeed("systemctl", &["--no-reload", verb, name], command::DEFAULT_TIMEOUT).map(|_| ())
 }
 
 /// Runs `systemctl` with a verb. The error includes the last lines of the unit's journal.
@@ -166,7 +166,8 @@ pub fn failure(verb: &str, name: &str, log: &str) -> wire::Note {
 
 /// The alerts among the last lines of the unit's journal, or else all of those lines.
 pub fn journal_tail(name: &str) -> String {
-    let read = command::run("journalctl", &["-u", name, "-n", "8", "--no-pager", "-o", "cat"], command::SHORT);
+    let read =
+        command::run("journalctl", &["-u", name, "-n", "8", "--no-pager", "-o", "cat"], command::DEFAULT_TIMEOUT);
     let text = read.map(|output| output.stdout).unwrap_or_default();
     let alerts: Vec<_> = text.lines().filter(|line| line.contains("[ALERT]") || line.contains("[emerg]")).collect();
     if alerts.is_empty() { text.trim().replace('\n', "; ") } else { alerts.join("; ") }

@@ -13,7 +13,7 @@ use wire::upload::{CHUNK, Entry, Upload, UploadReply, UploadRequest};
 use wire::{Difference, Note};
 
 use super::{change, differs, file};
-use crate::store::{self, Before, Store};
+use crate::store::{self, OriginalState, Store};
 use crate::{Error, lock};
 
 const INDEX_MODE: u32 = 0o600;
@@ -102,10 +102,12 @@ pub fn observe(store: &Store, Upload { path, entry, .. }: &Upload) -> Result<Dif
         Entry::Directory if metadata.is_dir() => Ok(Difference::None),
         Entry::Directory => Err(Error::Damaged(format!("{} exists but is not a directory", path.display()))),
         Entry::File { digest, size, owner, group, mode } => compare((digest.clone(), *size), owner, group, *mode),
-        Entry::Index(text) => compare((net::hash::of(text.as_bytes()), text.len() as u64), "root", "root", INDEX_MODE),
+        Entry::Index(text) => {
+            compare((net::hash::digest_bytes(text.as_bytes()), text.len() as u64), "root", "root", INDEX_MODE)
+        }
         Entry::Removed => Ok(match original(store, path)? {
-            Before::Nothing if !metadata.is_dir() => differs(vec![change("exists", true, false)]),
-            Before::File { sha256, .. } if hash(path)?.0.hex() != sha256 => {
+            OriginalState::Nothing if !metadata.is_dir() => differs(vec![change("exists", true, false)]),
+            OriginalState::File { sha256, .. } if hash(path)?.0.hex() != sha256 => {
                 differs(vec![change("original", false, true)])
             }
             _ => Difference::None,
@@ -114,10 +116,10 @@ pub fn observe(store: &Store, Upload { path, entry, .. }: &Upload) -> Result<Dif
 }
 
 /// The state of a path before Quorate changed it. A file that Quorate never wrote must not be deleted.
-fn original(store: &Store, path: &Path) -> Result<Before, Error> {
+fn original(store: &Store, path: &Path) -> Result<OriginalState, Error> {
     let key = format!("file:{}", path.display());
     let mut entries = store.manifest()?.into_iter().flat_map(|manifest| manifest.entries);
-    Ok(entries.find(|entry| entry.key == key).map_or(Before::Present, |entry| entry.before))
+    Ok(entries.find(|entry| entry.key == key).map_or(OriginalState::Present, |entry| entry.before))
 }
 
 pub fn apply(store: &Store, cluster: &str, Upload { path, entry, .. }: &Upload) -> Result<(), Error> {
@@ -132,10 +134,10 @@ pub fn apply(store: &Store, cluster: &str, Upload { path, entry, .. }: &Upload) 
         Entry::Index(text) => file::apply(store, cluster, path, text.as_bytes(), "root", "root", INDEX_MODE),
         // It stays in the manifest until the next pass, because a rollback may bring it back.
         Entry::Removed => match original(store, path)? {
-            Before::File { sha256, mode, owner, group } => {
+            OriginalState::File { sha256, mode, owner, group } => {
                 file::apply(store, cluster, path, &store.read_replaced(&sha256)?, &owner, &group, mode)
             }
-            Before::Nothing => store::remove_if_present(path),
+            OriginalState::Nothing => store::remove_if_present(path),
             _ => Ok(()),
         },
     }
@@ -154,7 +156,7 @@ mod tests {
         fs::write(&path, b"\0old").unwrap();
         let (owner, group) = file::owner_of(&fs::metadata(&path).unwrap());
         let content = vec![0xff; CHUNK as usize + 1];
-        let (digest, size) = (net::hash::of(&content), content.len() as u64);
+        let (digest, size) = (net::hash::digest_bytes(&content), content.len() as u64);
         let upload = |mode| {
             let entry = Entry::File { digest: digest.clone(), size, owner: owner.clone(), group: group.clone(), mode };
             Upload { path: path.clone(), entry, touches: vec![] }

@@ -26,7 +26,7 @@ pub struct Candidate {
 /// Checks a file that is not written as a resource. The caller checks it again in place.
 pub(crate) fn file(path: &Path, content: String) -> Result<(), Error> {
     let candidate = Candidate { path: path.to_owned(), content: Secret::new(content), mode: 0o644 };
-    validators::of_file(path).map_or(Ok(()), |validator| run(validator, path, &[candidate]).map(drop))
+    validators::for_file(path).map_or(Ok(()), |validator| run(validator, path, &[candidate]).map(drop))
 }
 
 /// Checks the files on disk before a running proxy loads them. The engine or an included file may have changed.
@@ -50,7 +50,7 @@ pub fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result
         return Ok(Some(skipped(missing(path))));
     }
     let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
-    let image = validator.package.and_then(image::of);
+    let image = validator.package.and_then(image::root_of_package);
     let linked = image.as_ref().zip(validator.linked_program).map(|(image, path)| image.join(path));
     let root = image.filter(|_| linked.is_none());
     let execute = || -> Result<Output, Note> {
@@ -161,7 +161,7 @@ mod tests {
 
     #[test]
     fn mariadb_may_ignore_a_new_loose_option() {
-        let validator = validators::of_file(Path::new("/etc/mysql/mariadb.conf.d/90-quorate.cnf")).unwrap();
+        let validator = validators::for_file(Path::new("/etc/mysql/mariadb.conf.d/90-quorate.cnf")).unwrap();
         let judge = |new| rejection(validator.acceptance, &failed(new), || Some(failed("")));
         assert_eq!(judge("[Warning] mariadbd: unknown variable 'loose_slave_connections_needed_for_purge=0'"), None);
         assert!(judge("[ERROR] mariadbd: unknown variable 'slave_connections_needed_for_purge=0'").is_some());

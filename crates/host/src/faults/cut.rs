@@ -12,7 +12,7 @@ use std::time::Duration;
 use std::{fs, thread};
 
 use host_system::addresses::interface_of;
-use host_system::command::{self, SHORT};
+use host_system::command::{self, DEFAULT_TIMEOUT};
 use host_system::network::{self, ArpEntry};
 use host_system::{Error, procfs};
 use retry::Retry;
@@ -40,7 +40,7 @@ struct SshPath {
 
 /// Fails if the host has no nftables.
 pub fn check() -> Result<(), Error> {
-    match command::run("nft", &["--version"], SHORT) {
+    match command::run("nft", &["--version"], DEFAULT_TIMEOUT) {
         Ok(output) if output.success => Ok(()),
         _ => Err(Error::Noted(Note::new("fault-no-nft"))),
     }
@@ -60,7 +60,7 @@ pub fn impair(id: &str, selector: &str, peers: &[IpAddr]) -> Result<(), Error> {
     let rule = |peer: &IpAddr| format!("{} saddr {peer} {selector} drop", if peer.is_ipv4() { "ip" } else { "ip6" });
     let rules: Vec<_> = std::iter::once(ssh).chain(peers.iter().map(rule)).collect();
     let table = format!("table inet {} {{\n{}}}\n", name(id), chain("incoming", "prerouting", &rules));
-    command::succeed("nft", &[&table], SHORT).map(drop)
+    command::succeed("nft", &[&table], DEFAULT_TIMEOUT).map(drop)
 }
 
 /// Isolates the host once, briefly.
@@ -82,7 +82,7 @@ pub fn cut_link(id: &str, interface: &str, except_ssh_of: Option<IpAddr>) -> Res
     let ssh_paths = except_ssh_of.map(ssh_paths).unwrap_or_default();
     load(id, &ruleset(&name(id), &all, &ssh_paths, &[], Some(interface)))?;
     // As in `silence_arp`, an older kernel has no egress hook.
-    let _ = command::run("nft", &[&egress(&name(id), &[interface.to_owned()], &ssh_paths)], SHORT);
+    let _ = command::run("nft", &[&egress(&name(id), &[interface.to_owned()], &ssh_paths)], DEFAULT_TIMEOUT);
     Ok(())
 }
 
@@ -95,7 +95,7 @@ pub fn isolate(id: &str) -> Result<(), Error> {
 }
 
 fn load(id: &str, rules: &str) -> Result<(), Error> {
-    command::succeed("nft", &[rules], SHORT)?;
+    command::succeed("nft", &[rules], DEFAULT_TIMEOUT)?;
     if tables()?.iter().filter(|t| t.ends_with(&format!(" {}", name(id)))).count() >= 2 {
         return Ok(());
     }
@@ -113,7 +113,7 @@ fn drop_outgoing_arp(id: &str, cut: &Cut, ssh_paths: &[SshPath]) {
         .filter(|interface| interface != "lo")
         .collect();
     if cut.from.is_empty() && cut.direction != Direction::In && !interfaces.is_empty() {
-        let _ = command::run("nft", &[&egress(&name(id), &interfaces, ssh_paths)], SHORT);
+        let _ = command::run("nft", &[&egress(&name(id), &interfaces, ssh_paths)], DEFAULT_TIMEOUT);
     }
 }
 
@@ -137,7 +137,7 @@ fn egress(table: &str, interfaces: &[String], ssh_paths: &[SshPath]) -> String {
 pub fn heal(id: &str) -> Result<(), Error> {
     let ours = |table: &String| table.ends_with(&format!(" {}", name(id)));
     for table in tables()?.iter().filter(|t| ours(t)) {
-        command::succeed("nft", &[&format!("delete table {table}")], SHORT)?;
+        command::succeed("nft", &[&format!("delete table {table}")], DEFAULT_TIMEOUT)?;
     }
     tables()?.into_iter().find(ours).map_or(Ok(()), |table| Err(not_undone(format!("table {table}"))))
 }
@@ -147,7 +147,7 @@ pub fn tables() -> Result<Vec<String>, Error> {
     if check().is_err() {
         return Ok(vec![]);
     }
-    let output = command::succeed("nft", &["list", "tables"], SHORT)?;
+    let output = command::succeed("nft", &["list", "tables"], DEFAULT_TIMEOUT)?;
     let tables = output.stdout.lines().filter_map(|l| l.trim().strip_prefix("table "));
     Ok(tables.filter(|t| t.split(' ').nth(1).is_some_and(|n| n.starts_with(PREFIX))).map(str::to_owned).collect())
 }
@@ -193,7 +193,7 @@ fn own_address_towards(peer: IpAddr) -> Option<IpAddr> {
 
 fn next_hop(peer: IpAddr) -> IpAddr {
     let gateway = || {
-        let route = command::succeed("ip", &["route", "get", &peer.to_string()], SHORT).ok()?.stdout;
+        let route = command::succeed("ip", &["route", "get", &peer.to_string()], DEFAULT_TIMEOUT).ok()?.stdout;
         let mut words = route.split_whitespace();
         words.find(|w| *w == "via")?;
         words.next()?.parse().ok()

@@ -10,7 +10,7 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use host_system::command::{self, SHORT};
+use host_system::command::{self, DEFAULT_TIMEOUT};
 use host_system::{Error, store};
 use retry::Retry;
 use wire::{Note, PROGRAM};
@@ -41,7 +41,11 @@ pub fn arm(record: &Record) -> Result<(), Error> {
     }
     let after = format!("--on-active={}ms", record.injection.undo_after_ms);
     let unit = format!("--unit={service}");
-    command::succeed("systemd-run", &["--quiet", &after, "--timer-property=AccuracySec=100ms", &unit], SHORT)?;
+    command::succeed(
+        "systemd-run",
+        &["--quiet", &after, "--timer-property=AccuracySec=100ms", &unit],
+        DEFAULT_TIMEOUT,
+    )?;
     let timer = format!("{}.timer", name(id));
     Retry::new(ARM_TIMEOUT, Duration::from_millis(10)).until_ok(|| {
         let shown = host_system::systemd::show(&timer);
@@ -66,11 +70,11 @@ pub fn disarm(id: &str) -> Result<(), Error> {
     if !runs_here {
         stop.push(&service);
     }
-    command::run("systemctl", &stop, SHORT)?;
+    command::run("systemctl", &stop, DEFAULT_TIMEOUT)?;
     for path in [Path::new(AT_BOOT).join(&service), Path::new(UNITS).join(&service)] {
         store::remove_if_present(&path)?;
     }
-    command::run("systemctl", &["reset-failed", "--", &timer, &service], SHORT)?;
+    command::run("systemctl", &["reset-failed", "--", &timer, &service], DEFAULT_TIMEOUT)?;
     let left = |unit: &String| !(runs_here && *unit == service);
     match loaded()?.into_iter().find(|u| (*u == timer || *u == service) && left(u)) {
         Some(unit) => Err(super::not_undone(unit)),
@@ -103,7 +107,7 @@ fn files() -> Vec<PathBuf> {
 fn loaded() -> Result<Vec<String>, Error> {
     let pattern = format!("{PREFIX}*");
     let list = ["list-units", "--all", "--plain", "--no-legend", "--full", &pattern];
-    let output = command::succeed("systemctl", &list, SHORT)?;
+    let output = command::succeed("systemctl", &list, DEFAULT_TIMEOUT)?;
     Ok(output.stdout.lines().filter_map(unit_unless_inactive).collect())
 }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use host_database::mariadb::systemctl;
-use host_system::command::{self, SHORT};
+use host_system::command::{self, DEFAULT_TIMEOUT};
 use host_system::procfs::{Process, cgroups, pids, processes, property, systemd_path};
 use host_system::resources::unit::runs;
 use host_system::{Error, systemd};
@@ -69,8 +69,8 @@ fn service_of(groups: &str) -> Option<String> {
 /// SIGKILL to every process of the unit; returns when they are gone. systemd may have started others by then.
 pub fn kill(unit: &str) -> Result<(), Error> {
     let before = processes(unit)?;
-    command::succeed("systemctl", &["kill", "--signal=KILL", "--", unit], SHORT)?;
-    wait(unit, || Ok(before.iter().all(Process::gone)))
+    command::succeed("systemctl", &["kill", "--signal=KILL", "--", unit], DEFAULT_TIMEOUT)?;
+    wait(unit, || Ok(before.iter().all(Process::has_exited)))
 }
 
 /// SIGSTOP to every process of the unit; returns when all of them are stopped.
@@ -86,7 +86,7 @@ pub fn freeze(unit: &str) -> Result<(), Error> {
         // After vfork(2), the parent handles no signal until its child calls exec, which a stopped child never does.
         // Let both continue briefly.
         if since.elapsed() >= DEADLOCK_TIMEOUT {
-            command::run("systemctl", &["kill", "--signal=CONT", "--", unit], SHORT)?;
+            command::run("systemctl", &["kill", "--signal=CONT", "--", unit], DEFAULT_TIMEOUT)?;
             since = Instant::now();
         }
         Ok(false)
@@ -94,7 +94,7 @@ pub fn freeze(unit: &str) -> Result<(), Error> {
 }
 
 pub fn signal_stop(unit: &str) -> Result<(), Error> {
-    command::succeed("systemctl", &["kill", "--signal=STOP", "--", unit], SHORT).map(drop)
+    command::succeed("systemctl", &["kill", "--signal=STOP", "--", unit], DEFAULT_TIMEOUT).map(drop)
 }
 
 /// SIGCONT to every process of the unit; returns when none of them is stopped.
@@ -104,7 +104,7 @@ pub fn thaw(unit: &str) -> Result<(), Error> {
             return Ok(true);
         }
         // It fails when the last process has just gone.
-        command::run("systemctl", &["kill", "--signal=CONT", "--", unit], SHORT)?;
+        command::run("systemctl", &["kill", "--signal=CONT", "--", unit], DEFAULT_TIMEOUT)?;
         Ok(false)
     })
     .map_err(|_| not_undone(unit))
@@ -132,7 +132,7 @@ pub fn start_all(units: &[String]) -> Result<(), Error> {
 
 fn start(unit: &str) -> Result<(), Error> {
     // A unit that failed too often lately must still be startable.
-    command::run("systemctl", &["reset-failed", "--", unit], SHORT)?;
+    command::run("systemctl", &["reset-failed", "--", unit], DEFAULT_TIMEOUT)?;
     systemctl("start", unit)?;
     // A unit whose conditions are not met is started later by another process: the agent starts a replicated database's
     // server once it has a role. That process may also stop the unit again meanwhile.

@@ -6,7 +6,7 @@
 use std::net::SocketAddr;
 use std::path::Path;
 
-use net::probes::{LIMIT, ProbeResult, http};
+use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
 use wire::{AWAITED, Note, ProbeKind};
 
 /// Whether Quorate's HAProxy still holds the port of `page`: it is being removed, or it identifies itself.
@@ -14,12 +14,12 @@ pub(super) fn is_gateway(page: &ProbeKind) -> bool {
     let ProbeKind::Http { address, contains, .. } = page else { return false };
     host_system::processes::runs(components::GATEWAY_UNIT)
         && (!Path::new(&components::gateway_configuration()).exists()
-            || http::answers(*address, components::GATEWAY_PAGE, contains).ok)
+            || http::probe_page(*address, components::GATEWAY_HEALTH_PATH, contains).ok)
 }
 
 pub(super) fn listens(address: SocketAddr, seen: &Path, notes: bool, is_ours: impl Fn() -> bool) -> ProbeResult {
     // A completed connection would add a line to that server's log each time.
-    let open = || net::probe_ports(&[address].into(), LIMIT).into_values().any(|open| open);
+    let open = || net::probe_ports(&[address].into(), PROBE_TIMEOUT).into_values().any(|open| open);
     let known = seen.exists();
     // Check again, because Quorate's own server may have exited between the first check and `is_ours`.
     let listens = open() && (known || (!is_ours() && open()));

@@ -5,7 +5,7 @@ use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType};
 use wire::Note;
 
@@ -137,9 +137,9 @@ fn unresponsive(socket: &Path, error: &io::Error) -> ProbeResult {
 }
 
 pub(crate) fn send_command(socket: &Path, command: &str) -> io::Result<String> {
-    let deadline = Instant::now() + LIMIT;
+    let deadline = Instant::now() + PROBE_TIMEOUT;
     let mut stream = connect(socket)?;
-    stream.set_write_timeout(Some(LIMIT))?;
+    stream.set_write_timeout(Some(PROBE_TIMEOUT))?;
     stream.write_all(format!("{command}\n").as_bytes())?;
     let mut answer = Vec::new();
     let mut buffer = [0; 16 * 1024];

@@ -5,7 +5,7 @@ use wire::database::import::{ImportReply, ImportRequest, UNFINISHED};
 
 /// Only the writer reports it, because another member's copy of the record may be stale.
 pub(super) fn unfinished() -> ProbeResult {
-    match host_import::answer(ImportRequest::Status, &|| false) {
+    match host_import::handle_request(ImportRequest::Status, &|| false) {
         Ok(ImportReply::Status { status: Some(status), is_writer: true }) if !status.phase.is_finished() => {
             ProbeResult::good().reading(UNFINISHED, &status.source)
         }

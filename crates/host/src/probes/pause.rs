@@ -2,7 +2,7 @@
 
 use host_database::agent;
 use host_database::mariadb::{Session, SessionError};
-use net::probes::{LIMIT, ProbeResult};
+use net::probes::{PROBE_TIMEOUT, ProbeResult};
 use wire::database::pause::{PAUSED, UNAVAILABLE, WRITER};
 
 pub(super) fn probe() -> ProbeResult {
@@ -30,7 +30,7 @@ fn report(writer: Option<String>) -> ProbeResult {
 }
 
 fn can_commit() -> Result<bool, SessionError> {
-    let mut session = Session::open(LIMIT)?;
+    let mut session = Session::open(PROBE_TIMEOUT)?;
     let status = session.status("Rpl_semi_sync_master_%")?;
     let is = |name: &str, value: &str| status.iter().any(|(key, it)| key.eq_ignore_ascii_case(name) && it == value);
     // Only the agent replaces a lost synchronous replica.

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use net::probes::{LIMIT, ProbeResult, http};
-use wire::reach::{Handicap, ReachReport};
+use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
+use wire::reach::{Degradation, ReachReport};
 use wire::{Note, reading};
 
 /// Passes unless the agent reports that this host yields one of the elections. An agent that does not know or does not
@@ -22,16 +22,17 @@ pub(super) fn probe(
         let outdated = report.outdated.get(election).map(|generation| wire::reach::outdated(election, *generation));
         outdated.or_else(|| {
             let (other, maintenance) = (report.yields.get(election)?, report.maintenance.has(&report.host));
-            let silent =
-                |ports: &Vec<_>| net::probe_ports(&ports.iter().copied().collect(), LIMIT).values().any(|open| !open);
+            let silent = |ports: &Vec<_>| {
+                net::probe_ports(&ports.iter().copied().collect(), PROBE_TIMEOUT).values().any(|open| !open)
+            };
             (maintenance || !peer_addresses.get(election).is_some_and(silent))
-                .then(|| wire::reach::yields(election, other, maintenance, report.handicaps.get(election)))
+                .then(|| wire::reach::yield_note(election, other, maintenance, report.handicaps.get(election)))
         })
     };
     // No other candidate is fit, so the host keeps serving.
     let stalls = elections.iter().find_map(|election| match report.handicaps.get(election)? {
-        Handicap::Stalling(unit) => Some(Note::new("unit-stalling").with("unit", unit)),
-        Handicap::ImpairedNetwork => None,
+        Degradation::Stalling(unit) => Some(Note::new("unit-stalling").with("unit", unit)),
+        Degradation::ImpairedNetwork => None,
     });
     let seen =
         elections.iter().find_map(left).map_or(ProbeResult { note: stalls, ..ProbeResult::good() }, ProbeResult::bad);

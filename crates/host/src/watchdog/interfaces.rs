@@ -8,7 +8,7 @@ use std::fs;
 use std::net::IpAddr;
 
 use components::{VIP_DROP_IN, VIP_SETTINGS, VIP_UNIT};
-use host_system::command::{self, SHORT};
+use host_system::command::{self, DEFAULT_TIMEOUT};
 use host_system::{Error, store, systemd};
 
 const INSTANCE: &str = "\nvrrp_instance ";
@@ -53,7 +53,7 @@ impl Files {
         systemd::reload()?;
         // Last, so that an earlier failure is retried in the next round.
         store::replace(VIP_SETTINGS.as_ref(), self.settings.as_bytes(), 0o644)?;
-        command::succeed("systemctl", &["--no-block", "try-restart", VIP_UNIT], SHORT).map(drop)
+        command::succeed("systemctl", &["--no-block", "try-restart", VIP_UNIT], DEFAULT_TIMEOUT).map(drop)
     }
 }
 

@@ -16,7 +16,7 @@ use std::{fs, io, thread};
 
 use components::VIP_UNIT;
 use host_system::addresses::{self, Assignment};
-use host_system::command::{self, SHORT};
+use host_system::command::{self, DEFAULT_TIMEOUT};
 use host_system::resources::unit;
 use host_system::store::Store;
 use host_system::{Error, history, processes, systemd};
@@ -180,11 +180,11 @@ fn restart(name: &str) -> Result<(), Error> {
         return Ok(());
     }
     tracing::warn!(unit = name, "restarting a hung unit");
-    history::notice_repair(None, Note::new("history-hung-unit").with("unit", name));
+    history::record_repair(None, Note::new("history-hung-unit").with("unit", name));
     // A hung process ignores SIGTERM, and systemd refuses to restart a frozen cgroup.
-    command::run("systemctl", &["thaw", name], SHORT)?;
-    command::run("systemctl", &["kill", "--signal=KILL", name], SHORT)?;
-    command::succeed("systemctl", &["--no-block", "restart", name], SHORT).map(drop)
+    command::run("systemctl", &["thaw", name], DEFAULT_TIMEOUT)?;
+    command::run("systemctl", &["kill", "--signal=KILL", name], DEFAULT_TIMEOUT)?;
+    command::succeed("systemctl", &["--no-block", "restart", name], DEFAULT_TIMEOUT).map(drop)
 }
 
 #[cfg(test)]

@@ -25,7 +25,7 @@ impl StallingUnits {
         };
         let units: BTreeSet<_> = units.filter(is_stalling).cloned().collect();
         for unit in units.difference(&self.reported) {
-            history::notice_repair(None, Note::new("history-stalling-unit").with("unit", unit));
+            history::record_repair(None, Note::new("history-stalling-unit").with("unit", unit));
         }
         if std::mem::replace(&mut self.reported, units.clone()).is_empty() && units.is_empty() {
             return Ok(());

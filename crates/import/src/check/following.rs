@@ -33,7 +33,7 @@ pub fn downtime_seconds(deferred_bytes: u64, objects: usize) -> u64 {
 }
 
 /// These tables, and all tables of the plan that foreign keys connect to them in either direction.
-pub fn connected(plan: &Plan, tables: impl IntoIterator<Item = TableId>) -> BTreeSet<TableId> {
+pub fn connected_tables(plan: &Plan, tables: impl IntoIterator<Item = TableId>) -> BTreeSet<TableId> {
     let mut neighbours: BTreeMap<TableId, Vec<TableId>> = plan.tables().map(|(id, _)| (id, Vec::new())).collect();
     for (id, table) in plan.tables() {
         for parent in &table.parents {
@@ -61,8 +61,11 @@ pub(super) fn decide(context: &mut Context<'_>, plan: &mut Plan, options: &Optio
     let grants = Grants::parse(&context.source.grants);
     check_cutover(context, &grants);
     let obstacles = obstacles(context, &grants, &plan.check.schemas);
-    let deferred: BTreeSet<TableId> =
-        if obstacles.is_empty() { connected(plan, unfollowable) } else { plan.tables().map(|(id, _)| id).collect() };
+    let deferred: BTreeSet<TableId> = if obstacles.is_empty() {
+        connected_tables(plan, unfollowable)
+    } else {
+        plan.tables().map(|(id, _)| id).collect()
+    };
     let bytes = plan.tables().filter(|(id, _)| deferred.contains(id)).map(|(_, table)| table.data_bytes).sum();
     let seconds = downtime_seconds(bytes, plan.check.objects + plan.accounts.len());
     plan.check.follows = obstacles.is_empty();

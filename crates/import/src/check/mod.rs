@@ -27,7 +27,7 @@ use std::collections::BTreeSet;
 pub use access::missing_privileges;
 use context::Context;
 pub use context::{NAMED_TIME_ZONES, TargetFacts, UTC_OFFSETS};
-pub use following::{connected, downtime_seconds};
+pub use following::{connected_tables, downtime_seconds};
 pub use grants::without_credentials;
 pub use literals::restore_literals;
 pub use logins::login_warnings;

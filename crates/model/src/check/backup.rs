@@ -4,7 +4,7 @@ use std::path::{Component, Path, PathBuf};
 
 use super::hosts::CheckedHost;
 use super::{Findings, names, paths, ssh};
-use crate::backup::{Backup, BackupTo, FilesBackup, Schedule, Snapshots};
+use crate::backup::{Backup, BackupDestination, FilesBackup, Schedule, Snapshots};
 use crate::suggest::nearest;
 use crate::types::{HostName, Role};
 use crate::yaml::At;
@@ -69,7 +69,11 @@ fn retention(raw: Option<&raw::Keep>, found: &mut Findings) -> (u32, u32) {
 /// All hosts, and the role that a backup host must have.
 type BackupHosts<'h, 'a> = (&'h [CheckedHost<'a>], Role);
 
-fn destination(at: &At<raw::BackupTo>, backup_hosts: BackupHosts<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
+fn destination(
+    at: &At<raw::BackupTo>,
+    backup_hosts: BackupHosts<'_, '_>,
+    found: &mut Findings,
+) -> Option<BackupDestination> {
     match (&at.value.directory, &at.value.s3) {
         (Some(directory), None) => self::directory(directory, backup_hosts, found),
         (None, Some(s3)) => self::s3(s3, found),
@@ -81,7 +85,11 @@ fn destination(at: &At<raw::BackupTo>, backup_hosts: BackupHosts<'_, '_>, found:
     }
 }
 
-fn directory(raw: &raw::BackupDirectory, (hosts, role): BackupHosts<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
+fn directory(
+    raw: &raw::BackupDirectory,
+    (hosts, role): BackupHosts<'_, '_>,
+    found: &mut Findings,
+) -> Option<BackupDestination> {
     let path = Path::new(&raw.path.value);
     let plain = path.components().skip(1).all(|c| matches!(c, Component::Normal(_))) && path.components().count() > 1;
     let fine = path.is_absolute()
@@ -114,10 +122,10 @@ fn directory(raw: &raw::BackupDirectory, (hosts, role): BackupHosts<'_, '_>, fou
         // If there is no member, the check of the database mode reports it.
         None => (*members.last()?).to_owned(),
     };
-    fine.then(|| BackupTo::Directory { host: HostName(host), path: PathBuf::from(&raw.path.value) })
+    fine.then(|| BackupDestination::Directory { host: HostName(host), path: PathBuf::from(&raw.path.value) })
 }
 
-fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupTo> {
+fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupDestination> {
     let endpoint = raw.endpoint.value.trim_end_matches('/');
     let server = endpoint.strip_prefix("https://").or_else(|| endpoint.strip_prefix("http://"));
     if !server.is_some_and(is_server) {
@@ -133,7 +141,7 @@ fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupTo> {
     if let Some(at) = raw.prefix.as_ref().filter(|_| !prefix.chars().all(fine)) {
         found.add(codes::BACKUP_PREFIX.at(at.span).arg("prefix", &at.value));
     }
-    Some(BackupTo::S3 {
+    Some(BackupDestination::S3 {
         endpoint: endpoint.to_owned(),
         bucket: bucket.clone(),
         prefix,

@@ -9,8 +9,8 @@ use super::{Findings, fields, front, names, owners, routes, vips};
 use crate::platform::bootstrap_ports;
 use crate::problem::Code;
 use crate::types::{
-    BOOTSTRAP_PORTS, CONTROL, DATABASE, DATABASE_PORT, DATABASE_READ, Endpoint, EndpointKind, HostName, PLATFORM,
-    REPLICATION_PORT, Role, Through,
+    BOOTSTRAP_PORTS, BalancerKind, CONTROL, DATABASE, DATABASE_PORT, DATABASE_READ, Endpoint, EndpointKind, HostName,
+    PLATFORM, REPLICATION_PORT, Role,
 };
 use crate::yaml::At;
 use crate::{codes, raw};
@@ -117,21 +117,21 @@ fn require_one_kind(raw: &raw::Endpoint, found: &mut Findings) {
 }
 
 /// Parses `through`, and checks that the balancer suits the endpoint's backends.
-fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Option<Through> {
+fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Option<BalancerKind> {
     let at = raw.through.as_ref()?;
-    let Some(through) = Through::from_word(&at.value) else {
-        let words: Vec<&str> = Through::ALL.into_iter().map(Through::word).collect();
+    let Some(through) = BalancerKind::from_word(&at.value) else {
+        let words: Vec<&str> = BalancerKind::ALL.into_iter().map(BalancerKind::word).collect();
         fields::report_unknown(codes::UNKNOWN_THROUGH, "through", at, &words, found);
         return None;
     };
     let name = raw.name.value.as_str();
     let fits = match through {
-        Through::Lvs => raw.vip.is_some() && ![DATABASE, DATABASE_READ, CONTROL].contains(&name),
-        Through::Maxscale => {
+        BalancerKind::Lvs => raw.vip.is_some() && ![DATABASE, DATABASE_READ, CONTROL].contains(&name),
+        BalancerKind::Maxscale => {
             let galera = spec.database.as_ref().is_some_and(|d| d.value.galera.is_some());
             name == DATABASE && galera && (raw.vip.is_some() || raw.host.is_some())
         }
-        Through::Haproxy => raw.vip.is_some() && [DATABASE, DATABASE_READ].contains(&name),
+        BalancerKind::Haproxy => raw.vip.is_some() && [DATABASE, DATABASE_READ].contains(&name),
     };
     if !fits {
         let finding = codes::THROUGH_NOT_HERE.at(at.span).arg("through", through.word());
@@ -205,9 +205,9 @@ fn check_read_endpoint(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findin
 }
 
 /// Whether HAProxy answers at the virtual IP in front of a replicated database.
-fn is_balanced(raw: &raw::Endpoint, through: Option<Through>, spec: &raw::Spec) -> bool {
+fn is_balanced(raw: &raw::Endpoint, through: Option<BalancerKind>, spec: &raw::Spec) -> bool {
     let name = raw.name.value.as_str();
-    vips::is_replicated(spec) && (name == DATABASE_READ || (name == DATABASE && through == Some(Through::Haproxy)))
+    vips::is_replicated(spec) && (name == DATABASE_READ || (name == DATABASE && through == Some(BalancerKind::Haproxy)))
 }
 
 /// A replicated database server listens on all addresses of its host, because its virtual IP comes and goes. HAProxy on

@@ -3,7 +3,7 @@
 
 use super::hosts::CheckedHost;
 use super::{Findings, backup};
-use crate::backup::{Backup, BackupTo, FilesBackup, Snapshots};
+use crate::backup::{Backup, BackupDestination, FilesBackup, Snapshots};
 use crate::problem::Span;
 use crate::storage::Storage;
 use crate::types::{HostName, Role};
@@ -29,7 +29,7 @@ pub(super) fn check(
         return None;
     }
     let backup_hosts =
-        |to: &BackupTo, role, found: &mut Findings| backup_hosts((to, role), (storage, hosts), at.span, found);
+        |to: &BackupDestination, role, found: &mut Findings| backup_hosts((to, role), (storage, hosts), at.span, found);
     let refuse = |why: &str, found: &mut Findings| {
         found.add(codes::FILES_BACKUP_PLACE.at(Span { len: 0, ..at.span }).arg("other", why));
         None
@@ -47,7 +47,7 @@ pub(super) fn check(
         (raw::FilesBackup::Alone(raw), None, None) => backup::files(raw, hosts, found),
     }?;
     // Inside the shared storage, each backup would contain all earlier ones, or be lost with a replica of the data.
-    if let BackupTo::Directory { host, path } = &alone.to
+    if let BackupDestination::Directory { host, path } = &alone.to
         && storage.mount_on(host).into_iter().chain(storage.directory()).any(|files| path.starts_with(files))
     {
         found.add(codes::BACKUP_PATH.at(Span { len: 0, ..at.span }).arg("path", path.display()));
@@ -57,14 +57,14 @@ pub(super) fn check(
 
 /// The hosts that reach the destination and mount the storage.
 fn backup_hosts(
-    (to, role): (&BackupTo, Role),
+    (to, role): (&BackupDestination, Role),
     (storage, hosts): (&Storage, &[CheckedHost<'_>]),
     span: Span,
     found: &mut Findings,
 ) -> Vec<HostName> {
     let reaches = |host: &&CheckedHost<'_>| match to {
-        BackupTo::Directory { host: only, .. } => only.as_str() == host.name(),
-        BackupTo::S3 { .. } => host.roles.contains(&role),
+        BackupDestination::Directory { host: only, .. } => only.as_str() == host.name(),
+        BackupDestination::S3 { .. } => host.roles.contains(&role),
     };
     let mut reach: Vec<_> = hosts.iter().filter(reaches).collect();
     // Prefer control hosts: only they have the key that is needed to verify a backup.

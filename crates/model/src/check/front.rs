@@ -8,7 +8,7 @@ use super::hosts::CheckedHost;
 use super::{Findings, fields, paths};
 use crate::front::{Lvs, Scheduler, Tls};
 use crate::problem::Span;
-use crate::types::{DATABASE, DATABASE_READ, Endpoint, EndpointKind, Owner, PLATFORM, Role, Through};
+use crate::types::{BalancerKind, DATABASE, DATABASE_READ, Endpoint, EndpointKind, Owner, PLATFORM, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
@@ -64,11 +64,11 @@ pub(super) fn tls_files(
 
 pub(super) fn lvs(
     raw: &raw::Endpoint,
-    through: Option<Through>,
+    through: Option<BalancerKind>,
     hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> Option<Lvs> {
-    if through != Some(Through::Lvs) {
+    if through != Some(BalancerKind::Lvs) {
         refuse_keys_without("through: lvs", [("lvs", raw.lvs.as_ref().map(|at| at.span))], found);
         return None;
     }

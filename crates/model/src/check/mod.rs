@@ -52,7 +52,7 @@ mod zones;
 pub use names::is_database_name;
 
 use crate::problem::{Problem, Problems, Span, printable};
-use crate::types::{Cluster, Doubt, ETCD_PORTS, Engines, Etcd, Firewall, Owner};
+use crate::types::{Cluster, ETCD_PORTS, Engines, Etcd, FileWarning, Firewall, Owner};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
@@ -66,7 +66,7 @@ const ETCD_VERSIONS: [&str; 1] = [ETCD_VERSION];
 /// The problems and warnings collected so far.
 struct Findings<'t> {
     problems: Vec<Problem>,
-    doubts: Vec<Doubt>,
+    doubts: Vec<FileWarning>,
     /// The file, for the few checks of how a value is written.
     text: &'t str,
 }
@@ -82,7 +82,7 @@ impl<'t> Findings<'t> {
 
     fn warn(&mut self, kind: &'static str, args: &[(&'static str, &str)]) {
         let args = args.iter().map(|(name, value)| (*name, printable(value))).collect();
-        self.doubts.push(Doubt::Misread { kind, args });
+        self.doubts.push(FileWarning::Misread { kind, args });
     }
 
     /// The name that was probably meant. Skipped after 100 problems, which usually have one cause, because comparing
@@ -222,7 +222,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
         suspicious::check(spec, &mut found);
         let (hosts, respelled) = hosts::finish(hosts);
         let empty_tls =
-            spec.endpoints.iter().filter(|raw| raw.tls.empty).map(|raw| Doubt::EmptyTls(raw.name.value.clone()));
+            spec.endpoints.iter().filter(|raw| raw.tls.empty).map(|raw| FileWarning::EmptyTls(raw.name.value.clone()));
         Ok(Cluster {
             name: file.metadata.name.value.clone(),
             networks: networks.into_iter().filter_map(networks::CheckedNetwork::finish).collect(),
@@ -245,7 +245,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
             kubernetes,
             kubernetes_lacks,
             files_backup,
-            doubts: empty_tls.chain(found.doubts).collect(),
+            warnings: empty_tls.chain(found.doubts).collect(),
         })
     } else {
         found.problems.sort_by_key(|p| (p.span, p.code));

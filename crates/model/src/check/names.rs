@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use super::Findings;
 use crate::codes;
 use crate::problem::Code;
-use crate::types::{Doubt, OWN_SCHEMA, SYSTEM_SCHEMAS};
+use crate::types::{FileWarning, OWN_SCHEMA, SYSTEM_SCHEMAS};
 use crate::typos::character::{has_lost_characters, is_invisible};
 use crate::yaml::At;
 
@@ -64,7 +64,7 @@ pub(super) fn server(name: &At<String>, found: &mut Findings) {
     if !is_dns_name(&name.value) {
         found.add(codes::BAD_SERVER.at(name.span).arg("value", &name.value));
     } else if name.value.bytes().all(|b| b.is_ascii_digit() || b == b'.') {
-        found.doubts.push(Doubt::NoAddress(name.value.clone()));
+        found.doubts.push(FileWarning::NoAddress(name.value.clone()));
     }
 }
 

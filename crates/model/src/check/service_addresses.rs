@@ -9,7 +9,7 @@ use super::Findings;
 use super::hosts::CheckedHost;
 use super::networks::{self, CheckedNetwork};
 use crate::problem::Span;
-use crate::types::{Owner, Role, Through};
+use crate::types::{BalancerKind, Owner, Role};
 use crate::{codes, raw};
 
 /// Service addresses are unique, and outside the networks that carry cluster traffic.
@@ -68,7 +68,7 @@ pub(super) fn check_endpoint(
     if raw.by.as_ref().is_some_and(|by| by.value == Owner::Platform.word()) {
         found.add(codes::PLATFORM_VIP_ON_SERVICE_NETWORK.at(span).arg("endpoint", endpoint).arg("network", network));
     }
-    if raw.through.as_ref().is_some_and(|through| through.value == Through::Lvs.word()) {
+    if raw.through.as_ref().is_some_and(|through| through.value == BalancerKind::Lvs.word()) {
         for host in hosts.iter().filter(|host| host.roles.contains(&Role::Gateway) && !is_attached(host, cidr)) {
             let finding = codes::GATEWAY_OUTSIDE_NETWORK.at(host.raw.name.span).arg("host", host.name());
             found.add(finding.arg("endpoint", endpoint).arg("network", network));

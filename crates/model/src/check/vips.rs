@@ -9,7 +9,7 @@ use super::hosts::CheckedHost;
 use super::networks::{self, CheckedNetwork};
 use super::{Findings, owners, service_addresses};
 use crate::problem::Span;
-use crate::types::{CONTROL, DATABASE, DATABASE_READ, HostName, PLATFORM, Role, Through, Vip};
+use crate::types::{BalancerKind, CONTROL, DATABASE, DATABASE_READ, HostName, PLATFORM, Role, Vip};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
@@ -147,7 +147,7 @@ fn network<'n, 'a>(
 
 /// A candidate must have one of these roles. If the list is empty, any host qualifies.
 fn candidate_roles(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
-    let directors = raw.through.as_ref().is_some_and(|t| t.value == Through::Lvs.word());
+    let directors = raw.through.as_ref().is_some_and(|t| t.value == BalancerKind::Lvs.word());
     match raw.name.value.as_str() {
         _ if is_held_by_primary(raw, spec) => &[Role::Database],
         DATABASE | DATABASE_READ => &[Role::Balancer, Role::Database],
@@ -161,7 +161,7 @@ fn candidate_roles(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
 
 /// Whether this is the endpoint of a replicated database whose primary holds the address itself.
 pub(super) fn is_held_by_primary(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
-    let haproxy = raw.through.as_ref().is_some_and(|t| t.value == Through::Haproxy.word());
+    let haproxy = raw.through.as_ref().is_some_and(|t| t.value == BalancerKind::Haproxy.word());
     raw.name.value == DATABASE && is_replicated(spec) && !haproxy
 }
 

@@ -10,7 +10,7 @@ use super::database::{Database, DatabaseMode};
 use super::host::{Host, HostName, Role};
 use super::ssh::SecretSource;
 use crate::availability::Availabilities;
-use crate::endpoint::{Endpoint, EndpointKind, Owner, Through, Vip};
+use crate::endpoint::{BalancerKind, Endpoint, EndpointKind, Owner, Vip};
 use crate::notify::Notify;
 use crate::platform::{Offline, Platform};
 use crate::registry::Bootstrap;
@@ -61,12 +61,12 @@ pub struct Cluster {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_backup: Option<crate::FilesBackup>,
     #[serde(skip)]
-    pub doubts: Vec<Doubt>,
+    pub warnings: Vec<FileWarning>,
 }
 
 /// A warning about input that is valid but probably unintended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Doubt {
+pub enum FileWarning {
     /// The `tls` key of this endpoint has no value, so TLS is disabled.
     EmptyTls(String),
     /// Digits and dots that are not a valid IP address, and are therefore treated as a name.
@@ -260,7 +260,7 @@ impl Cluster {
     pub fn balanced(&self) -> impl Iterator<Item = (&Endpoint, &Vip)> {
         let replicated = matches!(self.database, Some(Database { mode: DatabaseMode::Replication(_), .. }));
         self.vips().filter(move |(e, _)| match (e.name.as_str(), e.through) {
-            (DATABASE, through) => through == Some(Through::Haproxy) || (through.is_none() && !replicated),
+            (DATABASE, through) => through == Some(BalancerKind::Haproxy) || (through.is_none() && !replicated),
             (name, _) => name == DATABASE_READ,
         })
     }

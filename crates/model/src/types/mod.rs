@@ -14,4 +14,4 @@ pub use database::*;
 pub use host::*;
 pub use ssh::*;
 
-pub use crate::endpoint::{Endpoint, EndpointKind, Owner, Through, Vip};
+pub use crate::endpoint::{BalancerKind, Endpoint, EndpointKind, Owner, Vip};

@@ -291,9 +291,9 @@ fn the_platform_owns_etcd_only_if_quorate_needs_none() {
 #[test]
 fn a_mistyped_address_gets_a_warning_and_a_name_may_end_in_a_number() {
     let example = include_str!("../../../../examples/dce-5.yaml");
-    let doubts = |address| model::parse(&example.replace("10.88.0.100", address)).unwrap().doubts;
+    let doubts = |address| model::parse(&example.replace("10.88.0.100", address)).unwrap().warnings;
     for address in ["10.88.0.300", "10.88.0"] {
-        assert_eq!(doubts(address), [model::Doubt::NoAddress(address.to_owned())]);
+        assert_eq!(doubts(address), [model::FileWarning::NoAddress(address.to_owned())]);
     }
     assert_eq!(doubts("db.01"), []);
 }

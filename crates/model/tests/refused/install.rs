@@ -1,6 +1,6 @@
 //! The `platform.install` key.
 
-use model::{ChartLocation, Doubt, Preset};
+use model::{ChartLocation, FileWarning, Preset};
 
 use crate::refused::findings;
 
@@ -76,8 +76,9 @@ fn likely_mistakes_get_a_warning_and_an_explicit_null_gets_none() {
         ("", "install-empty"),
     ] {
         let text = file(install);
-        let doubts = [model::parse(&text).unwrap().doubts, model::without_value(&text)].concat();
-        let kinds = doubts.iter().map(|doubt| if let Doubt::Misread { kind, .. } = doubt { *kind } else { "other" });
+        let doubts = [model::parse(&text).unwrap().warnings, model::without_value(&text)].concat();
+        let kinds =
+            doubts.iter().map(|doubt| if let FileWarning::Misread { kind, .. } = doubt { *kind } else { "other" });
         assert_eq!(kinds.collect::<Vec<_>>().join(" "), expected, "{install}");
     }
 }

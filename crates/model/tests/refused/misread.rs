@@ -7,10 +7,10 @@ const TEXTS: [&str; 2] =
     [include_str!("../../../messages/locales/en/typed.ftl"), include_str!("../../../messages/locales/zh-CN/typed.ftl")];
 
 fn warnings(text: &str) -> String {
-    let doubts = model::parse(text).expect(text).doubts;
+    let doubts = model::parse(text).expect(text).warnings;
     assert!(!format!("{doubts:?}").contains("hunter2"), "{doubts:?}");
     let kinds = doubts.iter().filter_map(|doubt| match doubt {
-        model::Doubt::Misread { kind, .. } => Some(*kind),
+        model::FileWarning::Misread { kind, .. } => Some(*kind),
         _ => None,
     });
     let has_text = |kind: &&str| assert!(TEXTS.iter().all(|t| t.contains(&format!("\nmisread-{kind} ="))), "{kind}");
@@ -79,7 +79,7 @@ fn suspicious_values_elsewhere_are_reported() {
         assert_eq!(warnings(&text), expected, "{text}");
     }
     let recipe = "name: 12e4567\nfiles:\n  - from: f.txt\n    sha256:\n";
-    assert_eq!(model::without_value(recipe), [model::Doubt::NoValue("sha256".to_owned(), 4)]);
+    assert_eq!(model::without_value(recipe), [model::FileWarning::NoValue("sha256".to_owned(), 4)]);
 }
 
 #[test]

@@ -10,7 +10,7 @@ use ureq::tls::{TlsConfig, TlsProvider};
 use wire::Note;
 use wire::balancer::{ANSWERED, Address, ExpectedResponse, OPEN, UNRESOLVED};
 
-use super::{LIMIT, ProbeResult, http, probe_tcp};
+use super::{PROBE_TIMEOUT, ProbeResult, http, probe_tcp};
 use crate::probes::greeting;
 
 /// How long resolved addresses and an agent's successful probe are cached.
@@ -32,7 +32,7 @@ pub(super) fn probe(address: &Address, expected: &ExpectedResponse) -> ProbeResu
     match expected {
         ExpectedResponse::Connection => probe_tcp(at),
         ExpectedResponse::KeptConnection => probe_idle_connection(at),
-        ExpectedResponse::SqlGreeting => greeting::greets(at),
+        ExpectedResponse::SqlGreeting => greeting::probe_greeting(at),
         ExpectedResponse::Page { site, path, tls, cluster, gateways } => {
             let address = &Address { host: site.clone(), port: address.port };
             Page { address, at, path, cluster }.probe(*tls, *gateways)
@@ -52,7 +52,7 @@ pub(super) fn probe_cached(address: &Address, expected: &ExpectedResponse) -> Pr
 }
 
 fn probe_idle_connection(at: SocketAddr) -> ProbeResult {
-    let kept = TcpStream::connect_timeout(&at, LIMIT).and_then(|mut stream| {
+    let kept = TcpStream::connect_timeout(&at, PROBE_TIMEOUT).and_then(|mut stream| {
         stream.set_read_timeout(Some(SHORT_TIMEOUT / 2))?;
         stream.read_exact(&mut [0])
     });
@@ -96,7 +96,7 @@ fn resolve_cached(name: &str) -> Vec<IpAddr> {
         });
     }
     let addresses = |all: &BTreeMap<String, CacheEntry>| all.get(name)?.addresses.clone();
-    let waited = RESOLVED.wait_timeout_while(all, LIMIT, |all| addresses(all).is_none());
+    let waited = RESOLVED.wait_timeout_while(all, PROBE_TIMEOUT, |all| addresses(all).is_none());
     addresses(&waited.unwrap_or_else(PoisonError::into_inner).0).unwrap_or_default()
 }
 
@@ -110,7 +110,7 @@ struct Page<'a> {
 impl Page<'_> {
     fn probe(&self, tls: bool, gateways: usize) -> ProbeResult {
         let begun = Instant::now();
-        let left = || LIMIT.saturating_sub(begun.elapsed());
+        let left = || PROBE_TIMEOUT.saturating_sub(begun.elapsed());
         let first = match self.gateway(tls, left()) {
             // The balancer may terminate TLS.
             Err(note) if !tls => self.gateway(true, left()).map(|gateway| (true, gateway)).map_err(|_| note),

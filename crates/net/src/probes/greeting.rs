@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use wire::Note;
 
-use crate::probes::{LIMIT, ProbeResult};
+use crate::probes::{PROBE_TIMEOUT, ProbeResult};
 
 /// The first byte of a greeting (the protocol version) and of an error packet.
 const VERSION_10: u8 = 10;
@@ -14,9 +14,9 @@ const ERROR: u8 = 0xff;
 /// "Host is not allowed to connect": the server is up, but has no account for this host.
 const ER_HOST_NOT_PRIVILEGED: u16 = 1130;
 
-pub fn greets(address: SocketAddr) -> ProbeResult {
-    let deadline = Instant::now() + LIMIT;
-    let stream = TcpStream::connect_timeout(&address, LIMIT);
+pub fn probe_greeting(address: SocketAddr) -> ProbeResult {
+    let deadline = Instant::now() + PROBE_TIMEOUT;
+    let stream = TcpStream::connect_timeout(&address, PROBE_TIMEOUT);
     let connected = stream.is_ok();
     let result = parse_greeting(address, stream.and_then(|stream| first_packet(stream, deadline)));
     if connected && !result.ok { result.reading(wire::reach::CONNECTED, "yes") } else { result }
@@ -66,7 +66,7 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         std::thread::spawn(move || listener.accept().unwrap().0.write_all(bytes).unwrap());
-        greets(address)
+        probe_greeting(address)
     }
 
     #[test]

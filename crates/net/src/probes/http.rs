@@ -4,13 +4,13 @@ use std::net::SocketAddr;
 
 use wire::Note;
 
-use super::{LIMIT, ProbeResult};
+use super::{PROBE_TIMEOUT, ProbeResult};
 use crate::http::{client, direct_config};
 
 /// The maximum size of a response body.
 const MAX_BODY: u64 = 64 * 1024;
 
-pub fn answers(address: SocketAddr, path: &str, contains: &str) -> ProbeResult {
+pub fn probe_page(address: SocketAddr, path: &str, contains: &str) -> ProbeResult {
     let url = format!("http://{address}{path}");
     match get(&url) {
         Err(error) => ProbeResult::bad(Note::new("http-silent").with("url", url).with("error", error)),
@@ -21,9 +21,9 @@ pub fn answers(address: SocketAddr, path: &str, contains: &str) -> ProbeResult {
 }
 
 /// Checks that the status is below 400, and ignores the body.
-pub fn healthy(address: SocketAddr, path: &str, host: Option<&str>) -> Result<(), Note> {
+pub fn check_health(address: SocketAddr, path: &str, host: Option<&str>) -> Result<(), Note> {
     let url = format!("http://{address}{path}");
-    let status = status(&client(direct_config(LIMIT).build()), &url, host);
+    let status = status(&client(direct_config(PROBE_TIMEOUT).build()), &url, host);
     check_status(&url, status.map_err(|error| Note::new("service-page-silent").with("url", &url).with("error", error))?)
 }
 
@@ -79,7 +79,7 @@ pub fn gauge(agent: SocketAddr, name: &str) -> Option<u64> {
 }
 
 pub fn get(url: &str) -> Result<(u16, String), ureq::Error> {
-    get_with(&client(direct_config(LIMIT).build()), url)
+    get_with(&client(direct_config(PROBE_TIMEOUT).build()), url)
 }
 
 pub(super) fn get_with(client: &ureq::Agent, url: &str) -> Result<(u16, String), ureq::Error> {
@@ -117,17 +117,17 @@ mod tests {
     #[test]
     fn the_response_must_be_200_and_identify_the_server() {
         let good = server("HTTP/1.1 200 OK\r\ncontent-length: 10\r\nconnection: close\r\n\r\ndemo node1");
-        assert_eq!(answers(good, "/healthz", "demo node1"), ProbeResult::good());
-        assert_eq!(code(&answers(good, "/healthz", "demo node2")), "http-stranger");
+        assert_eq!(probe_page(good, "/healthz", "demo node1"), ProbeResult::good());
+        assert_eq!(code(&probe_page(good, "/healthz", "demo node2")), "http-stranger");
         let moved = server("HTTP/1.1 302 Found\r\nlocation: /x\r\ncontent-length: 0\r\nconnection: close\r\n\r\n");
-        assert_eq!(code(&answers(moved, "/healthz", "")), "http-status");
+        assert_eq!(code(&probe_page(moved, "/healthz", "")), "http-status");
     }
 
     #[test]
     fn a_closed_port_is_reported_at_once_and_an_unresponsive_one_within_the_timeout() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let since = std::time::Instant::now();
-        assert_eq!(code(&answers(closed, "/", "")), "http-silent");
+        assert_eq!(code(&probe_page(closed, "/", "")), "http-silent");
         assert!(since.elapsed() < Duration::from_millis(200));
         let mute = TcpListener::bind("127.0.0.1:0").unwrap();
         assert_eq!(code(&probe_agent(mute.local_addr().unwrap())), "agent-silent");

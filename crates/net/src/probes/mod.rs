@@ -15,7 +15,7 @@ pub use rounds::{Prober, Rounds};
 use wire::{Note, Probe, ProbeKind, ProbeReport, code};
 
 /// The timeout of one probe.
-pub const LIMIT: Duration = Duration::from_secs(1);
+pub const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A probe's outcome, without its name and duration.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -60,21 +60,23 @@ pub const NETWORK: Prober =
 
 fn perform_over_network(kind: &ProbeKind) -> ProbeResult {
     match kind {
-        ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
+        ProbeKind::Http { address, path, contains } => http::probe_page(*address, path, contains),
         ProbeKind::Listens { address } => probe_tcp(*address),
-        ProbeKind::Nfs { address } => nfs::answers(*address).map_or_else(ProbeResult::bad, |()| ProbeResult::good()),
+        ProbeKind::Nfs { address } => {
+            nfs::check_null_call(*address).map_or_else(ProbeResult::bad, |()| ProbeResult::good())
+        }
         ProbeKind::Balancer { address, sign, seldom: false } => balancer::probe(address, sign),
         ProbeKind::Balancer { address, sign, seldom: true } => balancer::probe_cached(address, sign),
         ProbeKind::Doors { doors } => balancer::report_open_ports(doors),
         ProbeKind::Agent { address } => http::probe_agent(*address),
-        ProbeKind::SqlGreeting { address } => greeting::greets(*address),
+        ProbeKind::SqlGreeting { address } => greeting::probe_greeting(*address),
         _ => ProbeResult::bad(Note::new(code::HOST_ERROR).with("error", "this probe can only run on a cluster host")),
     }
 }
 
 /// Whether a connection is accepted.
 fn probe_tcp(address: std::net::SocketAddr) -> ProbeResult {
-    match std::net::TcpStream::connect_timeout(&address, LIMIT) {
+    match std::net::TcpStream::connect_timeout(&address, PROBE_TIMEOUT) {
         Ok(_) => ProbeResult::good(),
         Err(error) => ProbeResult::bad(Note::new("port-silent").with("address", address).with("error", error)),
     }

@@ -14,7 +14,7 @@ use wire::Note;
 use wire::service::{Exchange, Tls};
 
 use super::http2::{self, Stream};
-use super::{LIMIT, http};
+use super::{PROBE_TIMEOUT, http};
 use crate::http::{FixedResolver, direct_config};
 use crate::web::{self, TlsFailure, TrustStore};
 
@@ -27,9 +27,9 @@ const SERVING: u8 = 1;
 /// Why the server fails the check, if it does. Takes at most [`LIMIT`].
 ///
 /// It blocks on a runtime of its own, so async code must call it through `spawn_blocking`.
-pub fn passes(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Result<(), Note> {
+pub fn check_session(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Result<(), Note> {
     let name = tls.and_then(|tls| tls.server_name.as_deref());
-    let failed = |error: io::Error| match TlsFailure::of(&error) {
+    let failed = |error: io::Error| match TlsFailure::from_io_error(&error) {
         Some(failure) => {
             let note = Note::new("service-tls-failed").with("address", address).with("cause", failure.cause());
             note.with("error", &failure.0)
@@ -38,14 +38,15 @@ pub fn passes(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Re
         None => Note::new("service-page-silent").with("url", address).with("error", error),
     };
     match (exchange, tls) {
-        (Exchange::Http { path, host }, None) => http::healthy(address, path, host.as_deref()),
+        (Exchange::Http { path, host }, None) => http::check_health(address, path, host.as_deref()),
         (Exchange::Http { path, host }, Some(tls)) => {
             let connector = web::connector(TrustStore::for_backend(&tls.trust));
-            let client = ureq::Agent::with_parts(direct_config(LIMIT).build(), connector, FixedResolver(address));
+            let client =
+                ureq::Agent::with_parts(direct_config(PROBE_TIMEOUT).build(), connector, FixedResolver(address));
             let authority = name.map_or_else(|| address.to_string(), |name| format!("{name}:{}", address.port()));
             let url = format!("https://{authority}{path}");
             http::status(&client, &url, host.as_deref())
-                .map_err(web::plain)
+                .map_err(web::redact_error)
                 .map_err(failed)
                 .and_then(|status| http::check_status(&url, status))
         }
@@ -73,8 +74,8 @@ fn with_stream<T>(
     protocol: Option<&[u8]>,
     exchange: impl AsyncFnOnce(&mut dyn Stream) -> io::Result<T>,
 ) -> io::Result<T> {
-    let deadline = Instant::now() + LIMIT;
-    let socket = std::net::TcpStream::connect_timeout(&address, LIMIT)?;
+    let deadline = Instant::now() + PROBE_TIMEOUT;
+    let socket = std::net::TcpStream::connect_timeout(&address, PROBE_TIMEOUT)?;
     socket.set_nodelay(true)?;
     socket.set_nonblocking(true)?;
     tokio::runtime::Builder::new_current_thread().enable_io().enable_time().build()?.block_on(async {
@@ -154,7 +155,7 @@ mod tests {
         ] {
             let tls = Tls { server_name: name.map(str::to_owned), trust };
             for exchange in [Exchange::Handshake, Exchange::Http { path: "/".to_owned(), host: None }] {
-                let cause = passes(address, Some(&tls), &exchange).err().map(|note| note.args["cause"].clone());
+                let cause = check_session(address, Some(&tls), &exchange).err().map(|note| note.args["cause"].clone());
                 assert_eq!(cause.as_deref(), expected, "{name:?} {exchange:?}");
             }
         }
@@ -163,17 +164,17 @@ mod tests {
     #[tokio::test]
     async fn a_check_runs_on_a_blocking_thread_of_a_runtime() {
         let tls = Tls { server_name: None, trust: Trust::Any };
-        let check = move || passes(server().0, Some(&tls), &Exchange::Handshake);
+        let check = move || check_session(server().0, Some(&tls), &Exchange::Handshake);
         assert_eq!(tokio::task::spawn_blocking(check).await.unwrap(), Ok(()));
     }
 
     #[test]
     fn an_http1_server_and_a_frozen_one_fail_the_ping() {
         let tls = Tls { server_name: None, trust: Trust::Any };
-        assert_eq!(passes(server().0, Some(&tls), &Exchange::Ping).unwrap_err().code, "service-not-http2");
+        assert_eq!(check_session(server().0, Some(&tls), &Exchange::Ping).unwrap_err().code, "service-not-http2");
         let frozen = TcpListener::bind("127.0.0.1:0").unwrap();
         for tls in [None, Some(&tls)] {
-            let note = passes(frozen.local_addr().unwrap(), tls, &Exchange::Ping).unwrap_err();
+            let note = check_session(frozen.local_addr().unwrap(), tls, &Exchange::Ping).unwrap_err();
             assert_eq!(note.code, "service-page-silent");
         }
     }

@@ -33,7 +33,7 @@ const PAGE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Follows no redirect and ignores the proxy variables. `answer` limits the wait for a response, `whole` the request.
 pub fn client(answer: Duration, whole: Duration, proxy: Option<&str>) -> io::Result<ureq::Agent> {
     let config = ureq::Agent::config_builder()
-        .proxy(proxy.map(ureq::Proxy::new).transpose().map_err(plain)?)
+        .proxy(proxy.map(ureq::Proxy::new).transpose().map_err(redact_error)?)
         .max_redirects(0)
         .http_status_as_error(false)
         .timeout_connect(Some(CONNECT_TIMEOUT))
@@ -100,20 +100,20 @@ pub(crate) fn tls_config_with_roots(pem: &[u8]) -> TlsConfig {
 
 /// Returns a page's status and the start of its body. The certificate is not verified: platforms use self-signed ones,
 /// and only the URL is sent.
-pub fn page(url: &str) -> io::Result<(u16, String)> {
+pub fn fetch_page_unverified(url: &str) -> io::Result<(u16, String)> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
     let config = crate::http::direct_config(PAGE_TIMEOUT).tls_config(tls).build();
     let answer = resolving_client(config).get(url).call().map_err(|error| match error {
         ureq::Error::Io(error) => error,
         ureq::Error::Rustls(error) => io::Error::other(error),
-        other => plain(other),
+        other => redact_error(other),
     });
     answer.map(status_and_excerpt)
 }
 
-/// Like [`page`], but verifies the certificate against the system's CAs.
-pub fn trusted_page(url: &str) -> io::Result<(u16, String)> {
-    client(CONNECT_TIMEOUT, 2 * CONNECT_TIMEOUT, None)?.get(url).call().map(status_and_excerpt).map_err(plain)
+/// Like [`fetch_page_unverified`], but verifies the certificate against the system's CAs.
+pub fn fetch_page_verified(url: &str) -> io::Result<(u16, String)> {
+    client(CONNECT_TIMEOUT, 2 * CONNECT_TIMEOUT, None)?.get(url).call().map(status_and_excerpt).map_err(redact_error)
 }
 
 fn status_and_excerpt(mut answer: ureq::http::Response<ureq::Body>) -> (u16, String) {
@@ -123,17 +123,17 @@ fn status_and_excerpt(mut answer: ureq::http::Response<ureq::Body>) -> (u16, Str
     (answer.status().as_u16(), crate::sanitize_line(&String::from_utf8_lossy(&body)))
 }
 
-/// Like [`plain`], and names the proxy, which may be the cause.
+/// Like [`redact_error`], and names the proxy, which may be the cause.
 pub fn explain(error: ureq::Error, proxy: Option<&ureq::Proxy>) -> io::Error {
-    let error = plain(error);
-    match proxy.filter(|_| TlsFailure::of(&error).is_none()) {
+    let error = redact_error(error);
+    match proxy.filter(|_| TlsFailure::from_io_error(&error).is_none()) {
         Some(proxy) => io::Error::new(error.kind(), format!("proxy {}:{}: {error}", proxy.host(), proxy.port())),
         None => error,
     }
 }
 
 /// Converts an error without the URL, which may contain signatures and tokens.
-pub fn plain(error: ureq::Error) -> io::Error {
+pub fn redact_error(error: ureq::Error) -> io::Error {
     match error {
         ureq::Error::Io(error) => error,
         ureq::Error::Timeout(_) => io::Error::new(io::ErrorKind::TimedOut, "no answer in time"),

@@ -34,5 +34,5 @@ pub fn exchange(request: &HttpRequest, limit: Duration) -> Result<HttpResponse, 
         Ok(HttpResponse { status: response.status().as_u16(), headers: headers.collect(), body: text(&body) })
     };
     let url = request.url.split('?').next().unwrap_or_default();
-    send().map_err(|error| Note::new("platform-no-response").with("url", url).with("error", super::plain(error)))
+    send().map_err(|error| Note::new("platform-no-response").with("url", url).with("error", super::redact_error(error)))
 }

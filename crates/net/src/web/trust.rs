@@ -164,7 +164,7 @@ impl ServerCertVerifier for TrustStore {
 pub struct TlsFailure(pub Error);
 
 impl TlsFailure {
-    pub fn of(error: &std::io::Error) -> Option<&Self> {
+    pub fn from_io_error(error: &std::io::Error) -> Option<&Self> {
         error.get_ref()?.downcast_ref()
     }
 

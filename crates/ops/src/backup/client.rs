@@ -41,13 +41,13 @@ pub(crate) struct Client<'a> {
 impl<'a> Client<'a> {
     /// Fails before connecting unless the file configures database backups.
     pub async fn for_database(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
-        runner::actions::backup::makers(&file.cluster).map_err(not_configured)?;
+        runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
         Self::for_snapshots(session, file).await
     }
 
     /// The same for any backups, which may be etcd snapshots alone.
     pub async fn for_snapshots(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
-        runner::actions::backup::readers(&file.cluster).map_err(not_configured)?;
+        runner::actions::backup::target_readers(&file.cluster).map_err(not_configured)?;
         Ok(Self { session, file, fleet: session.connect(file).await? })
     }
 
@@ -104,7 +104,8 @@ impl<'a> Client<'a> {
         };
         let progress =
             |stage: &str, bytes, total| session.emit(Event::BackupProgress { host: &link.host, stage, bytes, total });
-        let reply = session.phase(phase, runner::actions::backup::ask(&link, request, progress)).await?;
+        let reply =
+            session.phase(phase, runner::actions::backup::request_with_progress(&link, request, progress)).await?;
         Ok((link.host, reply))
     }
 

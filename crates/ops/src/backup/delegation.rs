@@ -14,7 +14,7 @@ use super::client::Client;
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 
-const PAUSE: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 pub(super) async fn restore_on_member(
     client: &Client<'_>,
@@ -28,7 +28,7 @@ pub(super) async fn restore_on_member(
             offers.send_replace(stage == AWAITS_WRITER);
             client.session.emit(Event::BackupProgress { host, stage, bytes, total });
         };
-        runner::actions::backup::ask(link, request, progress).await
+        runner::actions::backup::request_with_progress(link, request, progress).await
     };
     let members = client.file.cluster.database_members();
     let links = members.iter().filter_map(|member| client.fleet.links.get(&member.name));
@@ -45,7 +45,7 @@ pub(super) async fn restore_on_member(
 /// Only the writer acts, and that role can move. The restoring member reports the result, or that no writer has acted.
 async fn keep_publishing(link: &Link, mut offered: watch::Receiver<bool>) {
     while offered.wait_for(|offered| *offered).await.is_ok() {
-        drop(runner::actions::backup::ask(link, BackupRequest::Publish, |_, _, _| ()).await);
-        tokio::time::sleep(PAUSE).await;
+        drop(runner::actions::backup::request_with_progress(link, BackupRequest::Publish, |_, _, _| ()).await);
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

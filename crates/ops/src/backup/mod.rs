@@ -80,7 +80,7 @@ pub(crate) async fn request_snapshots(session: &Session, file: &ClusterFile) -> 
 
 /// Backs up the database and every etcd, as far as the file configures backups for them.
 pub(crate) async fn database_and_etcd(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
-    let by_control_plane = !components::backup_masters(&file.cluster).is_empty();
+    let by_control_plane = !components::backup_control_plane_nodes(&file.cluster).is_empty();
     if by_control_plane {
         take_snapshots(session, file).await?;
     }
@@ -93,5 +93,7 @@ pub(crate) async fn database_and_etcd(session: &Session, file: &ClusterFile) -> 
 
 /// Fails unless the file configures database backups.
 pub fn require_configured(cluster: &model::Cluster) -> Result<(), Failure> {
-    runner::actions::backup::makers(cluster).map(drop).map_err(|error| Failure::input(Failure::from(error).reason))
+    runner::actions::backup::backup_hosts(cluster)
+        .map(drop)
+        .map_err(|error| Failure::input(Failure::from(error).reason))
 }

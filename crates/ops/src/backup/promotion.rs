@@ -11,12 +11,12 @@ use wire::backup::{BackupReply, BackupRequest};
 use wire::{Note, code};
 
 use super::client::{Client, unexpected_reply};
-use crate::database::{SWITCHOVER_LIMIT, await_primary, order_switchover, warn_unless_synchronous};
+use crate::database::{SWITCHOVER_TIMEOUT, await_primary, order_switchover, warn_unless_synchronous};
 use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::Level;
 
-const PAUSE: Duration = Duration::from_secs(1);
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 /// The stage in which a restore has passed all checks and waits to become the primary.
 const AWAITS_PROMOTION: &str = "lead";
 
@@ -52,7 +52,7 @@ pub(super) async fn restore_as_primary(
             }
             client.session.emit(Event::BackupProgress { host, stage, bytes, total });
         };
-        runner::actions::backup::ask(link, request, progress).await
+        runner::actions::backup::request_with_progress(link, request, progress).await
     };
     // A started promotion is awaited even if the restore fails, because only a primary can hand its role back.
     let promote = async {
@@ -77,14 +77,14 @@ pub(super) async fn restore_as_primary(
 /// Returns the former primary.
 async fn switch_to(Client { file, fleet, .. }: &Client<'_>, host: &HostName) -> Result<HostName, Note> {
     let (from, to) = order_switchover(&file.cluster, fleet, Some(host.as_str())).await?;
-    await_primary(&file.cluster, fleet, &to, SWITCHOVER_LIMIT).await.map(|_| from)
+    await_primary(&file.cluster, fleet, &to, SWITCHOVER_TIMEOUT).await.map(|_| from)
 }
 
 /// Switches back once the former primary is eligible again. Otherwise the database still works, and the promoted host
 /// is reported as the primary, unless it is unreachable.
 async fn switch_back(client: &Client<'_>, promoted: &HostName, former: &HostName) {
     let Client { session, file, fleet } = client;
-    let retry = Retry::new(SWITCHOVER_LIMIT, PAUSE);
+    let retry = Retry::new(SWITCHOVER_TIMEOUT, RETRY_INTERVAL);
     while let Err(why) = switch_to(client, former).await {
         if !runner::actions::database::statuses(&file.cluster, fleet).await.0.contains_key(promoted) {
             return;

@@ -7,7 +7,7 @@ use runner::actions::backup::HostPurpose;
 use secret::Secret;
 use ssh::Limits;
 use wire::Note;
-use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadTable, Piece, Restored, Until};
+use wire::backup::{BackupReply, BackupRequest, ListedBackup, Load, LoadScope, LoadTable, Restored, Until};
 
 use super::client::{Client, not_configured, unexpected_reply};
 use super::selection::{self, LoadSelection};
@@ -30,14 +30,14 @@ pub struct RestoreOptions {
 
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
     let (load, until) = (selection::validate(&options.load).map_err(Failure::input)?, options.until.clone());
-    runner::actions::backup::makers(&file.cluster).map_err(not_configured)?;
+    runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
     // A promotion names a host to the agents, which know only the applied names.
     let (applied, fleet) = boxed(|| session.connect_applied(file, Required::AllHosts, Limits::default())).await?;
     let mut client = Client { session, file: &applied, fleet };
     let identity = client.keys(options.key_file.as_deref()).await?;
     let listed = client.list().await;
     if listed.is_err() && load.is_some() {
-        settle(&client).await;
+        finish_interrupted_swap(&client).await;
     }
     let backups = listed?.backups;
     let backup = choose(&options.backup, &until, &backups).map_err(Failure::input)?;
@@ -68,7 +68,7 @@ impl Source {
     /// Restores into a scratch instance only, which spares the host that takes writes.
     pub async fn test(&self, client: &mut Client<'_>) -> Result<Restored, Failure> {
         client.session.checkpoint()?;
-        restored(
+        parse_restore_reply(
             client.request(HostPurpose::Copying, self.request(None, false)).await,
             Note::new("restore-trial-cut-off"),
         )
@@ -84,7 +84,7 @@ impl Source {
         let (backup, until, identity) = (self.backup.clone(), self.until.clone(), self.identity.clone());
         let request =
             BackupRequest::CheckRestore { backup, until, identity, load: load.clone(), lead: promoted.is_some() };
-        match runner::actions::backup::ask(&link, request, |_, _, _| ()).await? {
+        match runner::actions::backup::request_with_progress(&link, request, |_, _, _| ()).await? {
             BackupReply::RestoreChecked => Ok(promoted),
             _ => Err(unexpected_reply(&link.host)),
         }
@@ -104,17 +104,20 @@ impl Source {
             Some(host) => promotion::restore_as_primary(client, &host, request).await.map(|reply| (host, reply)),
             None if client.file.cluster.database.as_ref().is_some_and(|it| it.mode.is_multi_primary()) => {
                 // The restoring member would do that too, but it may not be the writer.
-                settle(client).await;
+                finish_interrupted_swap(client).await;
                 let link = client.host_for(HostPurpose::Writing).await?;
                 delegation::restore_on_member(client, link, request).await
             }
             None => client.request(HostPurpose::Writing, request).await,
         };
-        restored(answer, if_disconnected)
+        parse_restore_reply(answer, if_disconnected)
     }
 }
 
-fn restored(answer: Result<(HostName, BackupReply), Failure>, if_disconnected: Note) -> Result<Restored, Failure> {
+fn parse_restore_reply(
+    answer: Result<(HostName, BackupReply), Failure>,
+    if_disconnected: Note,
+) -> Result<Restored, Failure> {
     match answer.map_err(|failure| failure.on_disconnect(if_disconnected))? {
         (_, BackupReply::Restored(restored)) => Ok(restored),
         (host, _) => Err(unexpected_reply(&host)),
@@ -122,9 +125,12 @@ fn restored(answer: Result<(HostName, BackupReply), Failure>, if_disconnected: N
 }
 
 /// Tables reject writes during an interrupted swap, so that must not wait until the backups are reachable again.
-async fn settle(client: &Client<'_>) {
+async fn finish_interrupted_swap(client: &Client<'_>) {
     for link in client.file.cluster.database_members().iter().filter_map(|host| client.fleet.links.get(&host.name)) {
-        match runner::actions::backup::ask(link, BackupRequest::Settle, |_, _, _| ()).await.map_err(Failure::from) {
+        match runner::actions::backup::request_with_progress(link, BackupRequest::Settle, |_, _, _| ())
+            .await
+            .map_err(Failure::from)
+        {
             Ok(BackupReply::Settled { notes }) => {
                 notes.into_iter().for_each(|note| client.session.report(Level::Warning, note));
             }
@@ -138,8 +144,8 @@ async fn settle(client: &Client<'_>) {
 
 fn preview(backup: &str, until: &Until, load: &Load, promoted: Option<&HostName>) -> Preview {
     let note = match (&load.piece, load.replace) {
-        (Piece::Tables(_), false) => Note::new("restore-load-tables-warning"),
-        (Piece::Tables(_), true) => Note::new("restore-replace-tables-warning"),
+        (LoadScope::Tables(_), false) => Note::new("restore-load-tables-warning"),
+        (LoadScope::Tables(_), true) => Note::new("restore-replace-tables-warning"),
         (_, false) => Note::new("restore-load-warning"),
         (_, true) => Note::new("restore-replace-warning"),
     };
@@ -172,7 +178,7 @@ pub fn recovery_target(until: &Until) -> Note {
 fn names(load: &Load) -> (String, String) {
     let whole = load.piece.schemas().into_iter().map(|(schema, under)| (schema.to_owned(), under.to_owned()));
     let (from, to): (Vec<_>, Vec<_>) = match &load.piece {
-        Piece::Tables(tables) => {
+        LoadScope::Tables(tables) => {
             let named = |t: &LoadTable| (format!("{}.{}", t.schema, t.table), format!("{}.{}", t.schema, t.under));
             tables.iter().map(named).unzip()
         }
@@ -191,7 +197,7 @@ fn choose(name: &str, until: &Until, backups: &[ListedBackup]) -> Result<String,
     let rank = |b: &ListedBackup| (b.of_another && matches!(until, Until::Gtid(_)), b.record.ended_s);
     let first = backups.iter().filter(|b| b.failed.is_none()).map(rank).min().map(|(_, ended_s)| ended_s);
     found.map(|b| b.record.name.clone()).ok_or_else(|| match (name, first) {
-        ("latest", Some(at_s)) => Note::new("backup-none-before").with("first", backup::written(at_s)),
+        ("latest", Some(at_s)) => Note::new("backup-none-before").with("first", backup::format_time(at_s)),
         ("latest", None) => Note::new("backup-none-yet"),
         _ => Note::new("backup-none-such").with("backup", name),
     })

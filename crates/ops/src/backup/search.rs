@@ -34,7 +34,7 @@ pub struct SearchOptions {
 
 pub async fn search(session: &Session, file: &ClusterFile, options: &SearchOptions) -> Result<SearchResult, Failure> {
     let filter = filter(options).map_err(Failure::input)?;
-    runner::actions::backup::makers(&file.cluster).map_err(not_configured)?;
+    runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
     let fleet = session.connect_with(file, Required::AnyHost, Limits::default()).await?;
     for (host, error) in &fleet.absent {
         session.report(Level::Warning, Note::new("search-host-skipped").with("host", host).with_note("error", error));

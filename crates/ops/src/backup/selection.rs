@@ -1,10 +1,10 @@
 //! Validates the schemas or tables to load from a backup.
 
 use wire::Note;
-use wire::backup::{Load, LoadTable, Piece};
+use wire::backup::{Load, LoadScope, LoadTable};
 
 /// The suffix of a table that is loaded alongside the live one.
-const BESIDE: &str = "_restored";
+const RESTORED_SUFFIX: &str = "_restored";
 /// MariaDB's limit for names, in characters.
 const MAX_NAME: usize = 64;
 
@@ -45,10 +45,11 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
     }
     let piece = match schemas.as_slice() {
         [] => None,
-        [name] => {
-            Some(Piece::Schema { schema: name.clone(), under: schema(selection.new_name.as_ref().unwrap_or(name))? })
-        }
-        _ => Some(Piece::Schemas(schemas)),
+        [name] => Some(LoadScope::Schema {
+            schema: name.clone(),
+            under: schema(selection.new_name.as_ref().unwrap_or(name))?,
+        }),
+        _ => Some(LoadScope::Schemas(schemas)),
     };
     if let Some(piece) = piece {
         return Ok(Some(Load { piece, replace: selection.replace, accounts: vec![] }));
@@ -59,7 +60,7 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
         let under = match &selection.new_name {
             Some(name) => name.clone(),
             None if selection.replace => table.clone(),
-            None => format!("{table}{BESIDE}"),
+            None => format!("{table}{RESTORED_SUFFIX}"),
         };
         if let Some(name) = [&table, &under].into_iter().find(|n| !model::is_database_name(n, MAX_NAME)) {
             return Err(wrong("backup-bad-table", name));
@@ -69,7 +70,7 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
             tables.push(one);
         }
     }
-    let piece = (!tables.is_empty()).then_some(Piece::Tables(tables));
+    let piece = (!tables.is_empty()).then_some(LoadScope::Tables(tables));
     Ok(piece.map(|piece| Load { piece, replace: selection.replace, accounts: vec![] }))
 }
 

@@ -13,7 +13,7 @@ use runner::connection::call;
 use ssh::{OnUnknownKey, Target, Trust};
 use wire::{ClusterState, Note, query};
 
-use super::{Revisions, STATE_LIMIT, collect, hints, newest, states};
+use super::{Revisions, STATE_TIMEOUT, collect, hints, newest, states};
 use crate::connect::Required;
 use crate::failure::{Failure, Kind};
 use crate::session::Session;
@@ -62,19 +62,19 @@ async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure
     let Some(cluster) = newest(&states).and_then(|state| model::parse(&state.file).ok()) else {
         return collect(&mut fleet, &states).await;
     };
-    let keepers = runner::state::revision::keepers(&cluster);
-    let targets = cluster.hosts.iter().filter(|host| keepers.contains(&host.name)).map(|host| {
+    let state_hosts = runner::state::revision::state_hosts(&cluster);
+    let targets = cluster.hosts.iter().filter(|host| state_hosts.contains(&host.name)).map(|host| {
         let is_entry = [host.address, host.ssh_address()].contains(&entry.address);
         let (address, port) = if is_entry { (entry.address, entry.port) } else { (host.ssh_address(), host.ssh.port) };
         Target { host: host.name.to_string(), address, port, ..entry.clone() }
     });
-    let mut keepers = search.connect(targets.collect()).await?;
-    let mut current = search.states(&mut keepers).await;
+    let mut state_hosts = search.connect(targets.collect()).await?;
+    let mut current = search.states(&mut state_hosts).await;
     if newest(&current).map(ClusterState::version) < newest(&states).map(ClusterState::version) {
-        keepers.links.extend(fleet.links);
+        state_hosts.links.extend(fleet.links);
         current.extend(states);
     }
-    collect(&mut keepers, &current).await
+    collect(&mut state_hosts, &current).await
 }
 
 async fn target(session: &Session, login: &Login) -> Result<Target, Failure> {
@@ -145,8 +145,8 @@ async fn connect_entry(session: &Session, entry: &Target, directory: &Path) -> R
 /// The name of the cluster to which the first host belongs, and its other hosts.
 async fn membership(fleet: &Fleet, entry: &Target) -> Result<(String, Vec<(String, IpAddr)>), Failure> {
     let hosts_file = || query::file(components::HOSTS_FILE);
-    let link = fleet.links.values().next().ok_or_else(|| fleet.no_state())?;
-    let facts = link.call(call::facts(vec![hosts_file().into()]), STATE_LIMIT).await?;
+    let link = fleet.links.values().next().ok_or_else(|| fleet.missing_state_error())?;
+    let facts = link.call(call::facts(vec![hosts_file().into()]), STATE_TIMEOUT).await?;
     // A deployment stores the state before it writes the manifest. The name becomes a directory name on this machine.
     let name = facts.cluster.as_ref().or(facts.state.as_ref().map(|state| &state.cluster)).filter(|it| is_label(it));
     let name = name.ok_or_else(|| Failure::input(Note::new("config-not-a-member").with("host", &entry.host)))?;
@@ -237,7 +237,7 @@ mod tests {
     #[test]
     fn the_hosts_are_found_in_the_block_that_apply_writes() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let at = components::At { cluster: &cluster, host: &cluster.hosts[0], facts: &wire::Facts::default() };
+        let at = components::HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &wire::Facts::default() };
         let resources = components::by_id("names").unwrap().desired(at);
         let [wire::Resource::Block { content, .. }] = resources.as_slice() else { panic!("{resources:?}") };
         let foreign = "127.0.1.1 node1.demo node1\n10.0.0.9 nas.lan nas\n# 10.0.0.8 old.demo old\n";

@@ -23,9 +23,9 @@ use crate::failure::Failure;
 use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
 
-const STATE_LIMIT: Duration = Duration::from_secs(10);
+const STATE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The earlier revisions of a large cluster are several megabytes.
-const REVISIONS_LIMIT: Duration = Duration::from_secs(30);
+const REVISIONS_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Serialize)]
 pub struct Revisions {
@@ -82,7 +82,7 @@ pub async fn read(session: &Session, file: &ClusterFile) -> Result<Revisions, Fa
 /// Each host's copy of the cluster state. A host that cannot read its copy is absent from now on.
 pub(crate) async fn states(fleet: &mut Fleet) -> BTreeMap<HostName, ClusterState> {
     let mut states = BTreeMap::new();
-    for (host, record) in fleet.ask_all(STATE_LIMIT, |_| Some(call::kept())).await {
+    for (host, record) in fleet.call_all(STATE_TIMEOUT, |_| Some(call::kept())).await {
         match record {
             Ok(record) => states.extend(record.state.map(|state| (host, state))),
             Err(why) => drop(fleet.absent.insert(host, why)),
@@ -100,9 +100,9 @@ pub(crate) async fn collect(
     fleet: &mut Fleet,
     states: &BTreeMap<HostName, ClusterState>,
 ) -> Result<Revisions, Failure> {
-    let state = newest(states).ok_or_else(|| fleet.no_state())?;
+    let state = newest(states).ok_or_else(|| fleet.missing_state_error())?;
     let mut found: Vec<_> = states.values().map(ClusterState::revision).collect();
-    let archives = fleet.ask_all(REVISIONS_LIMIT, |host| states.contains_key(host).then(call::revisions)).await;
+    let archives = fleet.call_all(REVISIONS_TIMEOUT, |host| states.contains_key(host).then(call::revisions)).await;
     let mut unreachable = fleet.absent.clone();
     for (host, archive) in archives {
         match archive {
@@ -111,8 +111,8 @@ pub(crate) async fn collect(
         }
     }
     if let Ok(cluster) = model::parse(&state.file) {
-        let keepers = runner::state::revision::keepers(&cluster);
-        unreachable.retain(|host, _| keepers.contains(host));
+        let state_hosts = runner::state::revision::state_hosts(&cluster);
+        unreachable.retain(|host, _| state_hosts.contains(host));
     }
     let earlier = earlier(found, state.generation);
     Ok(Revisions { cluster: state.cluster.clone(), current: state.revision(), earlier, unreachable })
@@ -131,7 +131,7 @@ pub fn missing_key(session: &Session, revision: &Revision) -> Option<Note> {
     let Cluster { hosts, .. } = model::parse(&revision.file).ok()?;
     hosts.iter().find_map(|host| match &host.ssh.auth {
         model::SshAuth::KeyFile(path)
-            if !runner::connection::targets::expand(path, &session.settings.home).exists() =>
+            if !runner::connection::targets::expand_home(path, &session.settings.home).exists() =>
         {
             Some(Note::new("config-key-missing").with("path", wire::text::printable(&path.to_string_lossy())))
         }

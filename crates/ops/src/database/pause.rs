@@ -11,21 +11,21 @@ use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use retry::Retry;
 use runner::Fleet;
-use runner::actions::database::{order, statuses, until};
+use runner::actions::database::{poll_until, send_command, statuses};
 use runner::connection::{call, fleet};
 use wire::database::pause::{METRIC, Pause};
 use wire::database::replication::{AgentRequest, Status};
 use wire::{AGENT_PORT, Note};
 
-use super::FAILOVER_LIMIT;
+use super::FAILOVER_TIMEOUT;
 use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::Session;
 
-const LIMIT: Duration = Duration::from_secs(20);
+const METRICS_TIMEOUT: Duration = Duration::from_secs(20);
 /// For agents that were just started.
-const STARTUP: Duration = Duration::from_secs(10);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Returns the host that stays the writer. From then on, the agents can be stopped.
 pub async fn pause(session: &Session, file: &ClusterFile) -> Result<HostName, Failure> {
@@ -42,7 +42,8 @@ async fn begin(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Result<Ho
     if !was_paused {
         require_participants(cluster, &fleet.absent)?;
     }
-    let agents = Agents::when(cluster, fleet, |it| it.unsupported(cluster).is_empty() && it.writer().is_some()).await;
+    let agents =
+        Agents::poll_until(cluster, fleet, |it| it.unsupported(cluster).is_empty() && it.writer().is_some()).await;
     let unsupported = agents.unsupported(cluster);
     if !unsupported.is_empty() {
         let note = if was_paused { Note::new("pause-unconfirmed") } else { Note::new("pause-needs-agents") };
@@ -69,13 +70,13 @@ async fn pin(cluster: &Cluster, fleet: &Fleet, writer: &HostName) -> Result<(), 
         if let Some((host, _)) = statuses(cluster, fleet).await.0.into_iter().find(|(_, status)| !status.pausable) {
             return Err(Note::new("pause-needs-agents").with("hosts", host));
         }
-        order(fleet, writer, AgentRequest::Pause {}).await?;
-        until(cluster, fleet, LIMIT, |all| all.get(writer).is_some_and(|it| it.pinned))
+        send_command(fleet, writer, AgentRequest::Pause {}).await?;
+        poll_until(cluster, fleet, METRICS_TIMEOUT, |all| all.get(writer).is_some_and(|it| it.pinned))
             .await
             .ok_or_else(unconfirmed)?;
     }
     // The role may have moved before all hosts had the marker.
-    let agents = Agents::when(cluster, fleet, |it| it.writer().is_some()).await;
+    let agents = Agents::poll_until(cluster, fleet, |it| it.writer().is_some()).await;
     if agents.writer() == Some(writer) { Ok(()) } else { Err(unconfirmed()) }
 }
 
@@ -90,7 +91,7 @@ pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Resul
         // A restarted agent needs a moment to confirm its writer, but a lost writer must not delay the failover.
         let lacks_member = cluster.database_members().iter().any(|host| fleet.absent.contains_key(&host.name));
         let ready = |it: &Agents| it.stopped().is_empty() && (lacks_member || it.writer().is_some());
-        let agents = Agents::when(&cluster, &fleet, ready).await;
+        let agents = Agents::poll_until(&cluster, &fleet, ready).await;
         if !agents.stopped().is_empty() {
             return Err(Note::new("resume-needs-agents").with("hosts", comma_separated(agents.stopped())).into());
         }
@@ -119,7 +120,7 @@ async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> R
     let record = Replicas::new(cluster, &members).record().ok_or_else(|| failed(Note::new("db-no-primary")))?;
     let primary = HostName::from(record.primary.as_str());
     // The order also cancels a pause that is not in the record yet.
-    match order(fleet, &primary, AgentRequest::Resume {}).await {
+    match send_command(fleet, &primary, AgentRequest::Resume {}).await {
         Err(why) if record.paused => return Err(failed(fleet.absent.get(&primary).cloned().unwrap_or(why))),
         _ => {}
     }
@@ -128,19 +129,21 @@ async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> R
         current.peek().is_some() && current.all(|it| !it.pinned && it.record.as_ref().is_none_or(|it| !it.paused))
     };
     if record.paused && members.get(&primary).is_none_or(|status| !status.server.up) {
-        let waiting = Note::new("resume-waiting").with("host", &primary).with("seconds", FAILOVER_LIMIT.as_secs());
+        let waiting = Note::new("resume-waiting").with("host", &primary).with("seconds", FAILOVER_TIMEOUT.as_secs());
         session.report(Level::Progress, waiting);
     }
-    let took = until(cluster, fleet, FAILOVER_LIMIT, resumed).await;
+    let took = poll_until(cluster, fleet, FAILOVER_TIMEOUT, resumed).await;
     took.map(drop)
-        .ok_or_else(|| failed(Replicas::new(cluster, &members).timeout_error(&primary, FAILOVER_LIMIT.as_secs())))
+        .ok_or_else(|| failed(Replicas::new(cluster, &members).timeout_error(&primary, FAILOVER_TIMEOUT.as_secs())))
 }
 
 /// Sets or clears the markers, and returns the failures.
 async fn mark(cluster: &Cluster, fleet: &Fleet, pause: Option<Pause>) -> BTreeMap<HostName, Note> {
     let hosts = participants(cluster);
-    let replies =
-        fleet::ask(&fleet.links, LIMIT, |host| hosts.contains(host).then(|| call::pause(pause.clone()))).await;
+    let replies = fleet::call_each(&fleet.links, METRICS_TIMEOUT, |host| {
+        hosts.contains(host).then(|| call::pause(pause.clone()))
+    })
+    .await;
     let failed = replies.into_iter().filter_map(|(host, reply)| Some((host, reply.err()?)));
     fleet.absent.clone().into_iter().filter(|(host, _)| hosts.contains(host)).chain(failed).collect()
 }
@@ -172,14 +175,14 @@ struct Agents(BTreeMap<HostName, Option<String>>);
 
 impl Agents {
     /// Polls until the agents are `ready`, or have had time to start.
-    async fn when(cluster: &Cluster, fleet: &Fleet, ready: impl Fn(&Self) -> bool) -> Self {
-        let (members, retry) = (cluster.database_members(), Retry::new(STARTUP, Duration::from_millis(250)));
+    async fn poll_until(cluster: &Cluster, fleet: &Fleet, ready: impl Fn(&Self) -> bool) -> Self {
+        let (members, retry) = (cluster.database_members(), Retry::new(STARTUP_TIMEOUT, Duration::from_millis(250)));
         let request = |name: &HostName| {
             let host = members.iter().find(|host| host.name == *name)?;
             Some(call::agent_metrics(SocketAddr::new(host.address, AGENT_PORT)))
         };
         loop {
-            let replies = fleet::ask(&fleet.links, LIMIT, request).await;
+            let replies = fleet::call_each(&fleet.links, METRICS_TIMEOUT, request).await;
             let agents = Self(replies.into_iter().map(|(host, reply)| (host, reply.ok().flatten())).collect());
             if ready(&agents) || !retry.pause_async().await {
                 return agents;

@@ -23,7 +23,7 @@ use crate::preview::Level;
 use crate::session::Session;
 
 /// After this, the operator is told why the positions take long.
-const QUIET: Duration = Duration::from_secs(5);
+const SLOW_NOTICE_DELAY: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Serialize)]
 pub struct DatabaseStatus {
@@ -229,7 +229,7 @@ async fn servers(
     galera: bool,
 ) -> (Topology, BTreeMap<HostName, Note>) {
     let mut positions = std::pin::pin!(runner::actions::database::positions(cluster, fleet, query::galera().into()));
-    let (facts, silent) = match tokio::time::timeout(QUIET, &mut positions).await {
+    let (facts, silent) = match tokio::time::timeout(SLOW_NOTICE_DELAY, &mut positions).await {
         Ok(answers) => answers,
         Err(_) => {
             session.report(Level::Progress, Note::new("db-reading-positions"));

@@ -7,7 +7,7 @@ use std::time::Duration;
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use runner::Fleet;
-use runner::actions::database::{order, statuses, verify_members};
+use runner::actions::database::{send_command, statuses, verify_members};
 use serde::Serialize;
 use wire::Note;
 use wire::database::replication::{AgentRequest, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, Verification};
@@ -16,7 +16,7 @@ use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::session::{Session, boxed};
 
-const POLL: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A busy agent may miss a status request without having failed.
 const MAX_MISSED_POLLS: u32 = 5;
 
@@ -112,7 +112,7 @@ async fn verify_replicas(cluster: &Cluster, fleet: &Fleet) -> Result<Comparison,
     let hosts: Vec<_> = members.all().map(|(host, _)| host).filter(|host| *host != primary).collect();
     for &host in &hosts {
         if statuses.contains_key(host) {
-            order(fleet, host, AgentRequest::Verify {}).await?;
+            send_command(fleet, host, AgentRequest::Verify {}).await?;
         }
     }
     let mut replicas = BTreeMap::new();
@@ -126,7 +126,7 @@ async fn verify_replicas(cluster: &Cluster, fleet: &Fleet) -> Result<Comparison,
 async fn wait_for_result(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Option<Verification> {
     let mut missed = 0;
     while missed < MAX_MISSED_POLLS {
-        tokio::time::sleep(POLL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         match statuses(cluster, fleet).await.0.remove(host) {
             Some(status) if status.verifying => missed = 0,
             Some(status) => return status.verification,

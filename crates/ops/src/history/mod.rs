@@ -132,7 +132,7 @@ pub async fn follow(
     loop {
         let before = std::mem::replace(&mut absent, reader.unreachable());
         for (host, error) in absent.iter().filter(|(host, _)| !before.contains_key(*host)) {
-            session.report(Level::Warning, unread(host, error));
+            session.report(Level::Warning, unreachable_warning(host, error));
         }
         if !deliver(&follower.advance(events, reader.now_ms)) || session.is_cancelled() {
             return Ok(());
@@ -152,6 +152,6 @@ pub async fn follow(
 }
 
 /// The warning about an entry of [`Report::unreachable`].
-pub fn unread(host: &HostName, error: &Note) -> Note {
+pub fn unreachable_warning(host: &HostName, error: &Note) -> Note {
     Note::new("history-host-not-read").with("host", host).with_note("error", error)
 }

@@ -19,8 +19,8 @@ use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::session::Session;
 
-const INDEX_LIMIT: Duration = Duration::from_secs(5);
-const READ_LIMIT: Duration = Duration::from_secs(20);
+const INDEX_TIMEOUT: Duration = Duration::from_secs(5);
+const READ_TIMEOUT: Duration = Duration::from_secs(20);
 /// Several requests keep the hosts and this machine busy at the same time, and each reply small.
 const RECORDS_PER_REQUEST: u64 = 5000;
 /// More than a host reads of one day.
@@ -70,10 +70,10 @@ impl Reader {
     /// Asks each host which days it has.
     pub async fn index(&mut self, session: &Session, first_day: i64) -> Result<(), Failure> {
         self.indexes.clear();
-        for (host, reply) in self.fleet.ask_all(INDEX_LIMIT, |_| Some(call::history_index(first_day))).await {
+        for (host, reply) in self.fleet.call_all(INDEX_TIMEOUT, |_| Some(call::history_index(first_day))).await {
             match reply {
                 Ok(index) => drop(self.indexes.insert(host, index)),
-                Err(error) => self.give_up(host, error),
+                Err(error) => self.mark_unreachable(host, error),
             }
         }
         for (host, index) in self.indexes.iter().filter(|(_, index)| index.damaged_lines > 0) {
@@ -95,7 +95,7 @@ impl Reader {
         Ok(())
     }
 
-    fn give_up(&mut self, host: HostName, error: Note) {
+    fn mark_unreachable(&mut self, host: HostName, error: Note) {
         self.indexes.remove(&host);
         self.fleet.links.remove(&host);
         self.fleet.absent.insert(host, error);
@@ -127,7 +127,7 @@ impl Reader {
             let fetch = async |(host, versions): &(HostName, Vec<Version>)| {
                 let link = self.fleet.links.get(host).ok_or_else(|| Note::new("host-absent").with("host", host))?;
                 let days =
-                    link.call(call::history_read(versions.iter().map(|(day, _)| *day).collect()), READ_LIMIT).await?;
+                    link.call(call::history_read(versions.iter().map(|(day, _)| *day).collect()), READ_TIMEOUT).await?;
                 let parsed =
                     tokio::task::spawn_blocking(move || days.iter().map(|day| decode(day)).collect::<Option<Vec<_>>>());
                 parsed.await.ok().flatten().ok_or_else(|| Note::new("host-answer").with("host", host))
@@ -147,7 +147,7 @@ impl Reader {
             if failed.is_empty() {
                 return;
             }
-            failed.into_iter().for_each(|(host, error)| self.give_up(host, error));
+            failed.into_iter().for_each(|(host, error)| self.mark_unreachable(host, error));
         }
     }
 

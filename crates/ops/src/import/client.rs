@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use futures_util::future::join_all;
 use model::{Cluster, DatabaseMode, HostName};
 use runner::Fleet;
-use runner::connection::fleet::ask_hosts;
+use runner::connection::fleet::call_hosts;
 use ssh::Limits;
 use wire::database::import::{ImportReply, ImportRequest, Order, Status};
 use wire::{ExternalServer, Note};
@@ -17,22 +17,22 @@ use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::{Session, boxed};
 
-const STATUS_LIMIT: Duration = Duration::from_secs(10);
-const ORDER_LIMIT: Duration = Duration::from_secs(90);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
+const ORDER_TIMEOUT: Duration = Duration::from_secs(90);
 /// For requests whose duration depends on the data. SSH keepalives detect a lost host earlier.
-const WORK_LIMIT: Duration = Duration::from_secs(24 * 3600);
+const WORK_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 /// As long as a probe may take, so that `db status` does not wait longer for a server that hangs.
-const GLANCE_LIMIT: Duration = Duration::from_millis(1500);
+const QUICK_STATUS_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Long enough for a failover.
-const WRITER_LIMIT: Duration = Duration::from_secs(30);
-const WRITER_PAUSE: Duration = Duration::from_millis(500);
+const WRITER_TIMEOUT: Duration = Duration::from_secs(30);
+const WRITER_POLL_INTERVAL: Duration = Duration::from_millis(500);
 const RECONNECT_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(crate) async fn call(fleet: &Fleet, host: &HostName, request: ImportRequest) -> Result<ImportReply, Failure> {
     let limit = match request {
-        ImportRequest::Status => STATUS_LIMIT,
-        ImportRequest::StartWorker { .. } | ImportRequest::Order { .. } => ORDER_LIMIT,
-        _ => WORK_LIMIT,
+        ImportRequest::Status => STATUS_TIMEOUT,
+        ImportRequest::StartWorker { .. } | ImportRequest::Order { .. } => ORDER_TIMEOUT,
+        _ => WORK_TIMEOUT,
     };
     let absent = || fleet.absent.get(host).cloned().unwrap_or_else(|| Note::new("db-host-silent").with("host", host));
     let link = fleet.links.get(host).ok_or_else(absent)?;
@@ -41,7 +41,7 @@ pub(crate) async fn call(fleet: &Fleet, host: &HostName, request: ImportRequest)
 
 /// The unfinished import, if any member reports one quickly.
 pub(crate) async fn unfinished(cluster: &Cluster, fleet: &Fleet) -> Option<Status> {
-    let status = Survey::take(cluster, &mut fleet.clone(), GLANCE_LIMIT).await.status;
+    let status = Survey::take(cluster, &mut fleet.clone(), QUICK_STATUS_TIMEOUT).await.status;
     status.filter(|status| !status.phase.is_finished())
 }
 
@@ -60,7 +60,7 @@ impl Survey {
         let request = |host: &model::Host| {
             members.contains(&host.name).then(|| runner::connection::call::import(ImportRequest::Status))
         };
-        let replies = ask_hosts(cluster, &fleet.links, limit, request).await;
+        let replies = call_hosts(cluster, &fleet.links, limit, request).await;
         fleet.mark_disconnected(&replies);
         let mut survey = Self::default();
         for (host, note) in fleet.absent.iter().filter(|(host, _)| members.contains(host)) {
@@ -128,7 +128,7 @@ impl<'a> Client<'a> {
     }
 
     pub async fn read(&mut self) -> Result<Option<Status>, Failure> {
-        let survey = Survey::take(&self.file.cluster, &mut self.fleet, STATUS_LIMIT).await;
+        let survey = Survey::take(&self.file.cluster, &mut self.fleet, STATUS_TIMEOUT).await;
         if survey.errors.len() == self.file.cluster.database_members().len() {
             return Err(survey.explain(Note::new("import-no-answer")).into());
         }
@@ -150,7 +150,7 @@ impl<'a> Client<'a> {
         if self.writer.is_none() && lacks_member && self.connected.elapsed() >= RECONNECT_INTERVAL {
             self.reconnect().await;
         }
-        let survey = Survey::take(&self.file.cluster, &mut self.fleet, STATUS_LIMIT).await;
+        let survey = Survey::take(&self.file.cluster, &mut self.fleet, STATUS_TIMEOUT).await;
         self.writer.clone_from(&survey.writer);
         match self.writer.clone() {
             Some(writer) => Ok((writer, survey.status)),
@@ -164,12 +164,12 @@ impl<'a> Client<'a> {
         loop {
             match self.poll().await {
                 Ok(found) => return Ok(found),
-                Err(note) if begun.elapsed() >= WRITER_LIMIT => return Err(note.into()),
+                Err(note) if begun.elapsed() >= WRITER_TIMEOUT => return Err(note.into()),
                 Err(_) if has_reported => {}
                 Err(_) => self.session.report(Level::Progress, Note::new("import-waiting-for-writer")),
             }
             has_reported = true;
-            tokio::time::sleep(WRITER_PAUSE).await;
+            tokio::time::sleep(WRITER_POLL_INTERVAL).await;
         }
     }
 

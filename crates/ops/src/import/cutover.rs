@@ -21,8 +21,8 @@ use crate::frontend::Event;
 use crate::preview::{Level, Preview, Question};
 use crate::session::{Session, boxed};
 
-const REPLICA_LIMIT: Duration = Duration::from_secs(120);
-const REPLICA_PAUSE: Duration = Duration::from_millis(500);
+const REPLICA_TIMEOUT: Duration = Duration::from_secs(120);
+const REPLICA_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A replica with less lag takes over without a noticeable delay.
 const CAUGHT_UP_MS: u64 = 2000;
 
@@ -181,14 +181,14 @@ async fn await_replica(client: &Client<'_>) -> bool {
         if lag_ms.is_some_and(|lag| lag < CAUGHT_UP_MS) {
             return true;
         }
-        if members.len() < 2 || begun.elapsed() >= REPLICA_LIMIT || session.is_cancelled() {
+        if members.len() < 2 || begun.elapsed() >= REPLICA_TIMEOUT || session.is_cancelled() {
             return false;
         }
         progress.update(vec![match lag_ms {
             Some(lag) => Note::new("import-awaits-replica-lag").with("seconds", lag / 1000),
             None => Note::new("import-awaits-replica").with("seconds", begun.elapsed().as_secs()),
         }]);
-        tokio::time::sleep(REPLICA_PAUSE).await;
+        tokio::time::sleep(REPLICA_POLL_INTERVAL).await;
     }
 }
 

@@ -57,7 +57,7 @@ impl Imported {
             address: components::endpoint_address(cluster, endpoint),
             port: endpoint.ports.first().copied().unwrap_or(model::DATABASE_PORT),
         });
-        Self { status, endpoint, has_backups: runner::actions::backup::makers(cluster).is_ok() }
+        Self { status, endpoint, has_backups: runner::actions::backup::backup_hosts(cluster).is_ok() }
     }
 }
 

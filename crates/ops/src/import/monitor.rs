@@ -16,7 +16,7 @@ const ERROR_GAP: Duration = Duration::from_secs(60);
 pub(super) const SILENCE_LIMIT: Duration = Duration::from_secs(90);
 const RATE_WINDOW: Duration = Duration::from_secs(10);
 /// For the worker to clear an outdated error, or to let the source accept writes again after a failure.
-const SETTLING: Duration = Duration::from_secs(10);
+const GRACE_PERIOD: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Goal {
@@ -73,14 +73,15 @@ impl Monitor {
         // An import without an expected pause has no cutover, and only passes through `Following`.
         let awaits_cutover = !status.has_order && status.downtime_seconds.is_some() && is_worker_alive(status);
         // The reason for a failed cutover stays in the status.
-        let is_settled = status.error.is_none() || status.is_cutover_cancelled || now >= SETTLING;
+        let is_settled = status.error.is_none() || status.is_cutover_cancelled || now >= GRACE_PERIOD;
         match (self.goal, status.phase) {
             (Goal::Aborted | Goal::Finished, Phase::Aborted) => Verdict::Reached,
             (_, Phase::Aborted) => Verdict::Aborted,
             (Goal::Aborted, Phase::Done) => Verdict::Completed,
             (_, Phase::Done) => Verdict::Reached,
             _ if self.has_given_up(status) => {
-                let is_resuming_source = status.is_source_stopped && status.error.is_some() && error_lasted < SETTLING;
+                let is_resuming_source =
+                    status.is_source_stopped && status.error.is_some() && error_lasted < GRACE_PERIOD;
                 if is_resuming_source { Verdict::Waiting } else { Verdict::Failed }
             }
             (Goal::Imported, Phase::Following) if awaits_cutover && is_settled => Verdict::Reached,

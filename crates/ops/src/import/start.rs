@@ -78,7 +78,7 @@ async fn prepare<'a>(
                 session.report(Level::Notice, Note::new("import-loopback").with("host", &address.host));
             }
             let server = address.login(session, &file.cluster.name, password, tls)?;
-            (server.place(), Origin::Server(server), None)
+            (server.host_port(), Origin::Server(server), None)
         }
         Source::Dump { path, schema_as } => {
             let scanned = boxed(|| dump::scan(session, path, schema_as.as_deref(), options)).await?;

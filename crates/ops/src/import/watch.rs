@@ -15,7 +15,7 @@ use crate::frontend::{self, Event};
 use crate::preview::Level;
 use crate::session::boxed;
 
-const PAUSE: Duration = Duration::from_millis(400);
+const POLL_INTERVAL: Duration = Duration::from_millis(400);
 /// After this, the writer is assumed to have no worker, as when it was offline at the start of the import.
 const REVIVE_AFTER: Duration = Duration::from_secs(10);
 
@@ -46,7 +46,7 @@ async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Resul
             }
             Err(_) => {
                 progress.update(vec![Note::new("import-waiting-for-writer")]);
-                tokio::time::sleep(PAUSE).await;
+                tokio::time::sleep(POLL_INTERVAL).await;
                 continue;
             }
         };
@@ -83,7 +83,7 @@ async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Resul
         }
         progress.update(vec![activity(&status, monitor.rate())]);
         known = status;
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

@@ -14,7 +14,7 @@ use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, sleep};
 use wire::Note;
 use wire::logs::{Direction, LogEntry, LogRequest, PAGE_ENTRIES};
 
-use super::tail::PAGE_LIMIT;
+use super::tail::PAGE_TIMEOUT;
 use super::{LogFilter, LogLine, merge};
 use crate::cluster_file::ClusterFile;
 use crate::connect::Required;
@@ -24,7 +24,7 @@ use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
 use crate::settings::{Settings, UnknownHostKeys};
 
-const POLL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// All hosts are polled at once. The replies that arrive within this time are merged; a later one joins the next batch.
 const MERGE_DELAY: Duration = Duration::from_millis(600);
 const RECONNECT: Duration = Duration::from_secs(2);
@@ -105,7 +105,7 @@ pub async fn follow(
 }
 
 fn ticks(start: Instant) -> Interval {
-    let mut ticks = interval_at(start, POLL);
+    let mut ticks = interval_at(start, POLL_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
     ticks
 }
@@ -152,7 +152,7 @@ impl Reader<'_> {
     async fn run(mut self, mut request: LogRequest, mut ticks: Interval) {
         while !self.updates.is_closed() {
             let page = match self.connected().await {
-                Ok(link) => link.call(call::logs(request.clone()), PAGE_LIMIT).await.map_err(|why| (why, RECONNECT)),
+                Ok(link) => link.call(call::logs(request.clone()), PAGE_TIMEOUT).await.map_err(|why| (why, RECONNECT)),
                 Err(error) => Err(error),
             };
             match page {

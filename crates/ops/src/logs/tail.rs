@@ -8,7 +8,7 @@ use wire::Note;
 use wire::logs::{Direction, LogEntry, LogRequest, PAGE_SECONDS};
 
 /// The host's own limit, and time for the transfer.
-pub(super) const PAGE_LIMIT: Duration = Duration::from_secs(PAGE_SECONDS + 4);
+pub(super) const PAGE_TIMEOUT: Duration = Duration::from_secs(PAGE_SECONDS + 4);
 
 #[derive(Clone, Copy)]
 pub(crate) struct Window {
@@ -36,7 +36,7 @@ pub(crate) async fn read(link: &Link, units: Vec<String>, window: Window) -> Tai
     let mut request = LogRequest { units, since_ms, until_ms, direction: Direction::NewestFirst, cursor: None, limit };
     let (mut tail, mut bytes) = (Tail::default(), 0);
     loop {
-        let page = match link.call(call::logs(request.clone()), PAGE_LIMIT).await {
+        let page = match link.call(call::logs(request.clone()), PAGE_TIMEOUT).await {
             Ok(page) => page,
             Err(error) => {
                 tail.error = Some(error);

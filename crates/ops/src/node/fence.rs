@@ -13,7 +13,7 @@ use crate::maintenance;
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
-const REPLY_LIMIT: Duration = Duration::from_secs(330);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(330);
 
 /// The operator confirms that the host is powered off. It may be a former node that still holds volumes.
 pub async fn fence(session: &Session, file: &ClusterFile, host: &HostName) -> Result<(), Failure> {
@@ -52,7 +52,7 @@ pub(super) async fn release_removed(
 }
 
 async fn release(cluster: &Cluster, fleet: &Fleet, node: &HostName, removed: bool) -> Result<(), Note> {
-    let link = cluster.masters().into_iter().find_map(|host| fleet.links.get(&host.name));
+    let link = cluster.control_plane_nodes().into_iter().find_map(|host| fleet.links.get(&host.name));
     let link = link.ok_or_else(|| Note::new("kubernetes-fence-no-control-plane"))?;
-    link.call(call::fence_node(node.to_string(), removed), REPLY_LIMIT).await
+    link.call(call::fence_node(node.to_string(), removed), REPLY_TIMEOUT).await
 }

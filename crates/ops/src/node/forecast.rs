@@ -2,7 +2,7 @@
 
 use model::Host;
 use planner::Plan;
-use runner::credentials::rotation::Renew;
+use runner::credentials::rotation::Rotation;
 
 use super::request::{Removal, RemovalRequest};
 use crate::failure::Failure;
@@ -28,11 +28,11 @@ pub(super) async fn check(removal: &Removal<'_>) -> Result<Option<Plan>, Failure
     if !is_possible(removal) {
         return before_join(removal, &leaving).await.map(|()| None);
     }
-    let plan = after_removal(removal, &leaving, Renew::Nothing).await?;
+    let plan = after_removal(removal, &leaving, Rotation::Nothing).await?;
     // The CA rotation restarts more servers, which a host in maintenance may not allow.
     let in_maintenance = removal.facts.values().any(|facts| !facts.maintenance.hosts.is_empty());
     if in_maintenance && !options.keep_authorities && plan.absent.is_empty() {
-        after_removal(removal, &leaving, Renew::Authorities { outside: false, of_engines: false }).await?;
+        after_removal(removal, &leaving, Rotation::Authorities { outside: false, of_engines: false }).await?;
     }
     Ok(Some(plan))
 }
@@ -46,7 +46,7 @@ pub(super) async fn after_join(removal: &Removal<'_>) -> Result<(), Failure> {
     })
 }
 
-async fn after_removal(removal: &Removal<'_>, leaving: &[Host], renew: Renew) -> Result<Plan, Failure> {
+async fn after_removal(removal: &Removal<'_>, leaving: &[Host], renew: Rotation) -> Result<Plan, Failure> {
     let RemovalRequest { session, next, options, .. } = &removal.request;
     let mode = Mode::confirmed(renew);
     let (inputs, mut fleet) = inputs::load_ahead(session, next, &options.run, &mode, &removal.fleet).await?;

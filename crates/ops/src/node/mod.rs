@@ -213,7 +213,7 @@ async fn check_new_hosts(request: &RemovalRequest<'_>, hosts: &[HostName], prese
         let note = Note::new("node-successor-silent").with("host", &host.name).with("address", host.address);
         return Err(Failure::failed(fleet.explain(note)));
     }
-    match runner::keeps_out(&inputs, &mut fleet, hosts).await {
+    match runner::new_host_errors(&inputs, &mut fleet, hosts).await {
         none if none.is_empty() => Ok(()),
         findings => Err(Failure::failed(Reason::Findings(findings))),
     }

@@ -1,6 +1,6 @@
 //! The preview of a removal.
 
-use planner::leave::{groups, joining, lacking};
+use planner::leave::{joining, missing_groups, stateful_components};
 use runner::credentials::external_ca;
 use wire::Note;
 
@@ -61,7 +61,7 @@ fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
         before.nodes().into_iter().filter(|node| hosts.contains(&node.name) && !fleet.links.contains_key(&node.name));
     preview.add_cautions(lost.map(|node| Note::new("kubernetes-fence-caution").with("node", &node.name)));
     for host in hosts.iter().filter_map(|host| before.host(host)) {
-        let ids: Vec<_> = groups(before, host).map(|component| component.id()).collect();
+        let ids: Vec<_> = stateful_components(before, host).map(|component| component.id()).collect();
         if !ids.is_empty() {
             preview.add(
                 Level::Info,
@@ -73,13 +73,15 @@ fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
         preview.add(Level::Info, Note::new("node-successor").with("host", &host.name).with("address", host.address));
     }
     if let Some(both) = transition {
-        for new in hosts.iter().filter(|host| !lacking(both, host).is_empty()).filter_map(|host| both.successor(host)) {
+        for new in
+            hosts.iter().filter(|host| !missing_groups(both, host).is_empty()).filter_map(|host| both.successor(host))
+        {
             preview.add(Level::Info, Note::new("node-successor-copies").with("host", &new.name));
         }
     }
     if !joining(before, after).is_empty() {
         let absent: Vec<_> = fleet.absent.keys().collect();
-        preview.add_cautions(planner::tolerance::of_replacement(before, transition, after, hosts, &absent));
+        preview.add_cautions(planner::tolerance::losses_during_replacement(before, transition, after, hosts, &absent));
     }
 }
 
@@ -94,12 +96,12 @@ fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
     }
     let (mut missing_key, mut external_root_stays) = (None, false);
     if let Some(mut state) = state.cloned() {
-        external_ca::shut_out(&mut state, before, hosts, lost);
+        external_ca::distrust_hosts(&mut state, before, hosts, lost);
         missing_key = external_ca::required_missing_key(&state.secrets, &applied.directory);
         external_root_stays = external_ca::pending_rotation_keeps_root(&state) == Some(true) && missing_key.is_none();
     }
     rotate::describe_impact(preview, &request.next.cluster, missing_key.as_deref(), external_root_stays);
-    let had_keys = comma_separated(external_ca::trusted_with_keys(before, hosts));
+    let had_keys = comma_separated(external_ca::hosts_with_server_keys(before, hosts));
     if external_root_stays && !had_keys.is_empty() {
         preview.add(Level::Caution, Note::new("node-had-outside-key").with("hosts", &had_keys));
     }

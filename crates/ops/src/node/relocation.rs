@@ -58,7 +58,7 @@ pub async fn rename(
     let report = boxed(|| relocate(session, file, &next, options)).await?;
     // If another machine prepared the host, this machine's pin still has the former name, and a later move would miss it.
     if let Some(target) = next.targets.get().into_iter().flatten().find(|target| target.host == name.as_str()) {
-        pins(&next)?.follow(target, host.as_str())?;
+        pins(&next)?.relabel_pin(target, host.as_str())?;
     }
     if let Some(note) = unfinished_rename(name, &report.outcomes) {
         session.report(Level::Notice, note);
@@ -188,7 +188,7 @@ fn update_pins(file: &ClusterFile, moves: &[HostMove]) -> Result<(), Failure> {
     let trust = pins(file)?;
     for target in file.targets.get().into_iter().flatten() {
         if let Some(host) = moves.iter().find(|host| host.name == target.host) {
-            trust.follow(target, &host.former_name)?;
+            trust.relabel_pin(target, &host.former_name)?;
         }
     }
     Ok(())

@@ -100,8 +100,12 @@ async fn join(removal: &mut Removal<'_>, transition: &ClusterFile, checked_ahead
     }
     (removal.applied, removal.fleet) = removal.request.connect(transition).await?;
     let checked = removal.request.for_runner(&removal.applied, &removal.hosts);
-    removal.facts = runner::actions::removal::possible(&checked, &mut removal.fleet).await?;
-    removal.request.session.cancellable(runner::actions::removal::succeeded(&checked, &mut removal.fleet)).await??;
+    removal.facts = runner::actions::removal::check_feasible(&checked, &mut removal.fleet).await?;
+    removal
+        .request
+        .session
+        .cancellable(runner::actions::removal::check_successors(&checked, &mut removal.fleet))
+        .await??;
     if checked_ahead { Ok(()) } else { forecast::after_join(removal).await }
 }
 
@@ -155,7 +159,7 @@ async fn rotate_ca(request: &RemovalRequest<'_>, hosts: &[HostName], report: &Re
     }
     // The hosts' keys were deleted, so the rotation can wait until all hosts are back. `status` asks for it.
     if !options.lost && !report.absent.is_empty() {
-        session.report(Level::Caution, about(Note::new(code::AUTHORITY_OWED)).with("outside", "other"));
+        session.report(Level::Caution, about(Note::new(code::CA_ROTATION_PENDING)).with("outside", "other"));
         return Ok(false);
     }
     let rotation = CaRotation::inspect(session, next, Cause::Removal).await?;

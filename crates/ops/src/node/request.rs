@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use model::{Cluster, HostName};
-use planner::leave::{covers, lacking, with_successors};
+use planner::leave::{covers, missing_groups, with_successors};
 use runner::Fleet;
 use wire::{Facts, Note, code};
 
@@ -87,19 +87,19 @@ impl<'a> Removal<'a> {
         if let Some((_, note)) = fleet.absent.iter().find(refuses) {
             return Err(Failure::failed(note.clone()));
         }
-        let facts = runner::actions::removal::possible(&request.for_runner(&applied, &hosts), &mut fleet).await?;
+        let facts = runner::actions::removal::check_feasible(&request.for_runner(&applied, &hosts), &mut fleet).await?;
         let (saved, generation) = (request.saved, &mut request.options.run.from_generation);
-        *generation = runner::based_on((&saved.cluster, &saved.text), &saved.directory, &facts, *generation)
+        *generation = runner::resolve_base((&saved.cluster, &saved.text), &saved.directory, &facts, *generation)
             .map_err(|error| saved.failure(error))?;
         let begun =
             facts.values().filter_map(|f| f.state.as_ref()).any(|s| !s.leaving.is_empty() || !s.left.is_empty());
         let transition = if request.options.lost || begun { None } else { request.transition(&applied, &hosts) };
         // If successors take over everything, that can be checked only after they have joined.
         let fully_succeeded = transition.as_ref().is_some_and(|ClusterFile { cluster, .. }| {
-            covers(cluster, &request.next.cluster) && hosts.iter().all(|host| lacking(cluster, host).is_empty())
+            covers(cluster, &request.next.cluster) && hosts.iter().all(|host| missing_groups(cluster, host).is_empty())
         });
         if !fully_succeeded {
-            runner::actions::removal::harmless(&request.for_runner(&applied, &hosts), &mut fleet).await?;
+            runner::actions::removal::check_no_outage(&request.for_runner(&applied, &hosts), &mut fleet).await?;
         }
         Ok(Self { request, applied, fleet, hosts, facts, transition })
     }

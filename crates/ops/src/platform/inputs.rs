@@ -72,7 +72,7 @@ pub fn inspect(
     let directory = cluster_file.parent().unwrap_or(Path::new(""));
     let mut missing = Missing(Vec::new());
     let mut locate = |written: &PathBuf| {
-        let path = directory.join(runner::connection::targets::expand(written, &session.settings.home));
+        let path = directory.join(runner::connection::targets::expand_home(written, &session.settings.home));
         if path.try_exists().is_ok_and(|exists| !exists) {
             missing.0.push(path);
             return None;

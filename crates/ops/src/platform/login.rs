@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use model::{Cluster, HostName, Install};
 use retry::Retry;
-use runner::FACTS_LIMIT;
+use runner::FACTS_TIMEOUT;
 use runner::connection::call;
 use secret::Secret;
 use wire::platform::Check;
@@ -15,7 +15,7 @@ use crate::connect::Required;
 use crate::failure::Failure;
 use crate::session::Session;
 
-const PAUSE: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_secs(3);
 
 pub struct Administrator {
     pub user: &'static str,
@@ -44,12 +44,14 @@ fn probe(cluster: &Cluster, host: &HostName) -> Option<Probe> {
 /// Waits for as long as a release may take.
 pub(super) async fn await_login(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
     let timeout_s = file.cluster.install().map_or(Install::TIMEOUT_S, |install| install.timeout_s);
-    let (fleet, retry) = (session.connect(file).await?, Retry::new(Duration::from_secs(timeout_s), PAUSE));
+    let (fleet, retry) = (session.connect(file).await?, Retry::new(Duration::from_secs(timeout_s), POLL_INTERVAL));
     loop {
         let request = |host: &HostName| probe(&file.cluster, host).map(|probe| call::probe(vec![probe]));
         let mut why = Note::new("platform-no-control-host");
-        for answer in
-            session.cancellable(runner::connection::fleet::ask(&fleet.links, FACTS_LIMIT, request)).await?.into_values()
+        for answer in session
+            .cancellable(runner::connection::fleet::call_each(&fleet.links, FACTS_TIMEOUT, request))
+            .await?
+            .into_values()
         {
             match answer.map(|mut reports| reports.pop()) {
                 // With a note, the probe only tolerates a failed or pending login.

@@ -14,7 +14,7 @@ use components::release::{self, Definition};
 use model::{Cluster, HostName, Version};
 use planner::Plan;
 use runner::connection::call;
-use runner::{FACTS_LIMIT, Fleet, Report};
+use runner::{FACTS_TIMEOUT, Fleet, Report};
 use wire::platform::Installed;
 use wire::{Note, query};
 
@@ -46,9 +46,10 @@ pub(crate) async fn installed(cluster: &Cluster, fleet: &Fleet) -> Result<Instal
     let (definition, _) = release::of(cluster).ok_or_else(|| Note::new("platform-not-installed-by-apply"))?;
     let query = || query::platform(definition.profile().id);
     let mut failure = None;
-    for host in cluster.masters() {
+    for host in cluster.control_plane_nodes() {
         let request = |name: &HostName| (*name == host.name).then(|| call::facts(vec![query().into()]));
-        let answer = runner::connection::fleet::ask(&fleet.links, FACTS_LIMIT, request).await.remove(&host.name);
+        let answer =
+            runner::connection::fleet::call_each(&fleet.links, FACTS_TIMEOUT, request).await.remove(&host.name);
         match answer.and_then(|facts| facts.map_or_else(|why| Some(Err(why)), |facts| facts.get(&query()).cloned())) {
             Some(Ok(installed)) => return Ok(installed),
             Some(Err(why)) => failure = failure.or(Some(why)),

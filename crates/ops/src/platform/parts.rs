@@ -32,7 +32,7 @@ impl Parts {
             "database.backup"
         } else if cluster.backup_destination().is_none() {
             "platform.backup"
-        } else if components::backup_masters(cluster).is_empty() {
+        } else if components::backup_control_plane_nodes(cluster).is_empty() {
             return Err(Note::new("platform-set-no-control-host"));
         } else if files && cluster.files_backup_hosts().is_empty() {
             "storage.backup"

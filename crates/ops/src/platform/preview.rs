@@ -7,7 +7,7 @@ use wire::backup::{BackupSet, SetDatabase};
 use super::parts::Untouched;
 use crate::preview::{Level, Preview};
 
-pub(super) fn of_restore(
+pub(super) fn restore_preview(
     cluster: &Cluster,
     set: &BackupSet,
     database: Option<&SetDatabase>,
@@ -37,12 +37,12 @@ pub(super) fn of_restore(
     preview.add_cautions(cluster.shares_etcd().then(|| Note::new("platform-restore-shared-etcd")));
     preview.add_cautions(set.of_another.then(|| Note::new("platform-restore-of-another")));
     preview.add_cautions((!set.complete).then(|| Note::new("platform-restore-incomplete")));
-    preview.add_cautions(added(untouched));
+    preview.add_cautions(added_accounts_warning(untouched));
     preview
 }
 
 /// Cloudpods' operator does not reset the password of an existing account, so a repeated upgrade could not use it.
-pub(super) fn added(untouched: &Untouched) -> Option<Note> {
+pub(super) fn added_accounts_warning(untouched: &Untouched) -> Option<Note> {
     let accounts =
         if untouched.added_accounts.is_empty() { "-".to_owned() } else { untouched.added_accounts.join(", ") };
     let note =

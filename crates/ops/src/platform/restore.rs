@@ -8,11 +8,11 @@ use std::path::PathBuf;
 use model::{Cluster, HostName};
 use runner::actions::backup::HostPurpose;
 use runner::state::lock::RunLockGuard;
-use runner::{FACTS_LIMIT, Report};
+use runner::{FACTS_TIMEOUT, Report};
 use secret::Secret;
 use serde::Serialize;
 use wire::Note;
-use wire::backup::{BackupReply, BackupRequest, BackupSet, Load, Piece, SetDatabase, SetReason, Until};
+use wire::backup::{BackupReply, BackupRequest, BackupSet, Load, LoadScope, SetDatabase, SetReason, Until};
 use wire::kubernetes::Suspension;
 
 use super::parts::{self, Untouched};
@@ -101,7 +101,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
         session.report(Level::Paragraph, note.with("set", &set.name).with("url", &restored.url));
     }
     let undo = restored.safety_set.as_ref().map(|name| Note::new("platform-restore-undo").with("set", name));
-    [undo, preview::added(&untouched), set_version]
+    [undo, preview::added_accounts_warning(&untouched), set_version]
         .into_iter()
         .flatten()
         .for_each(|note| session.report(Level::Notice, note));
@@ -113,7 +113,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
 fn differs_only_in_release(file: &Cluster, applied: &Cluster) -> bool {
     let without_release = |cluster: &Cluster| {
         let mut cluster = cluster.clone();
-        cluster.doubts.clear();
+        cluster.warnings.clear();
         cluster.platform.iter_mut().for_each(|platform| (platform.version, platform.patch) = (None, None));
         cluster.kubernetes.iter_mut().for_each(|kubernetes| kubernetes.install = None);
         cluster
@@ -139,7 +139,7 @@ fn quiet_run() -> Mode {
 
 fn require_complete(report: Option<Report>) -> Result<(), Failure> {
     match report {
-        Some(report) if report.complete() && !report.cut_short => Ok(()),
+        Some(report) if report.complete() && !report.was_cut_short => Ok(()),
         Some(_) => Err(Note::new("platform-restore-run-failed").into()),
         None => Err(Failure::cancelled(Note::new("workflow-stopped"))),
     }
@@ -197,7 +197,8 @@ impl Data<'_> {
     /// Holds the run lock from the confirmation until the data is replaced, so that no release can start.
     async fn restore(&mut self, cautions: Vec<Note>) -> Result<(), Failure> {
         let (session, cluster) = (self.client.session, &self.client.file.cluster);
-        let facts = runner::observe::facts::facts(cluster, &mut self.client.fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+        let facts =
+            runner::observe::facts::collect(cluster, &mut self.client.fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
         let run = runner::unique::name("platform-restore");
         let held = RunLockGuard::take(cluster, &self.client.fleet, &facts, session.settings.lock_holder(), run.clone())
             .await?;
@@ -242,7 +243,7 @@ impl Data<'_> {
     fn load(&self) -> Option<(Source, Load)> {
         let SetDatabase { backup, schemas, accounts } = self.database.clone().filter(|it| !it.schemas.is_empty())?;
         let source = Source { backup, until: Until::Backup, identity: self.keys.clone() };
-        Some((source, Load { piece: Piece::Schemas(schemas), replace: true, accounts }))
+        Some((source, Load { piece: LoadScope::Schemas(schemas), replace: true, accounts }))
     }
 
     /// The checks that take no time.
@@ -254,7 +255,8 @@ impl Data<'_> {
         if let Some(saved) = &self.database {
             self.untouched = parts::untouched(cluster, saved, sets::live_schemas(&mut self.client).await?);
         }
-        let mut preview = preview::of_restore(cluster, &self.restored.set, self.database.as_ref(), &self.untouched);
+        let mut preview =
+            preview::restore_preview(cluster, &self.restored.set, self.database.as_ref(), &self.untouched);
         preview.add_cautions(promoted.map(|host| Note::new("restore-lead-warning").with("host", host)));
         preview.add_cautions(cautions);
         Ok(preview)

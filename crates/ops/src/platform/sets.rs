@@ -18,7 +18,7 @@ use crate::session::{Session, boxed};
 /// Takes a set now. The run lock keeps a release from starting meanwhile.
 pub async fn take(session: &Session, file: &ClusterFile) -> Result<BackupSet, Failure> {
     super::managed(&file.cluster)?;
-    Parts::of(&file.cluster).map_err(lacks)?;
+    Parts::of(&file.cluster).map_err(incomplete_set_error)?;
     let fleet = session.connect(file).await?;
     session.exclusively(&file.cluster, fleet, "platform-backup", take_for(session, file, SetReason::Manual)).await
 }
@@ -42,7 +42,7 @@ pub(super) async fn live_schemas(client: &mut Client<'_>) -> Result<SchemaUsers,
     }
 }
 
-fn lacks(why: Note) -> Failure {
+fn incomplete_set_error(why: Note) -> Failure {
     Failure::input(Note::new("platform-set-lacks").with_note("why", &why))
 }
 
@@ -50,7 +50,7 @@ fn lacks(why: Note) -> Failure {
 pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetReason) -> Result<BackupSet, Failure> {
     let profile = super::managed(&file.cluster)?.0.profile();
     let (applied, mut fleet) = boxed(|| session.connect_applied_quietly(file, Required::AllHosts)).await?;
-    let parts = Parts::of(&applied.cluster).map_err(lacks)?;
+    let parts = Parts::of(&applied.cluster).map_err(incomplete_set_error)?;
     let installed = super::installed(&file.cluster, &fleet).await?;
     super::require_idle(&installed)?;
     let version = installed.version.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
@@ -63,7 +63,7 @@ pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetR
     let database = if parts.database { Some(take_database(client).await?) } else { None };
     let files = if parts.files { Some(take_files(client).await?) } else { None };
     let set = BackupSet {
-        name: backup::stamp(snapshot.taken_s),
+        name: backup::format_timestamp(snapshot.taken_s),
         taken_s: snapshot.taken_s,
         platform: profile.id.to_owned(),
         version,

@@ -6,7 +6,7 @@ use futures_util::future::join_all;
 use model::{Cluster, HostName};
 use runner::actions::snapshot::Steps;
 use runner::connection::call;
-use runner::{FACTS_LIMIT, Fleet};
+use runner::{FACTS_TIMEOUT, Fleet};
 use wire::kubernetes::{SUSPENSION, Suspension, Work};
 use wire::{Note, Resource, query};
 
@@ -14,7 +14,7 @@ use crate::cluster_file::comma_separated;
 use crate::failure::Failure;
 
 /// For a node's pods to exit.
-const LIMIT: Duration = Duration::from_secs(600);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(600);
 
 fn nodes(cluster: &Cluster) -> Vec<&HostName> {
     cluster.nodes().into_iter().map(|node| &node.name).collect()
@@ -34,7 +34,7 @@ pub(super) fn require_all_nodes(cluster: &Cluster, fleet: &Fleet) -> Result<(), 
 pub(super) async fn read(cluster: &Cluster, fleet: &Fleet) -> Vec<Option<Suspension>> {
     let nodes = nodes(cluster);
     let request = |host: &HostName| nodes.contains(&host).then(|| call::facts(vec![query::file(SUSPENSION).into()]));
-    let answers = runner::connection::fleet::ask(&fleet.links, FACTS_LIMIT, request).await;
+    let answers = runner::connection::fleet::call_each(&fleet.links, FACTS_TIMEOUT, request).await;
     let of = |node: &&HostName| {
         Suspension::parse(answers.get(*node)?.as_ref().ok()?.get(&query::file(SUSPENSION))?.as_ref()?)
     };
@@ -57,7 +57,13 @@ pub(super) async fn suspend(
     let steps = nodes(cluster).into_iter().filter_map(|node| {
         let work = Work::Suspend { node: node.to_string(), suspension: suspension.clone() };
         let step = format!("{}/{node}/restore", components::kubernetes::ID);
-        Some(fleet.links.get(node)?.act(cluster, lock, step, vec![Resource::Kubernetes(work)], LIMIT))
+        Some(fleet.links.get(node)?.execute_step(
+            cluster,
+            lock,
+            step,
+            vec![Resource::Kubernetes(work)],
+            REQUEST_TIMEOUT,
+        ))
     });
     Ok(join_all(steps).await.into_iter().collect::<Result<(), _>>()?)
 }

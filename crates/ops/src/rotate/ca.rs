@@ -6,7 +6,7 @@ use components::kubernetes::authorities::replace;
 use model::Cluster;
 use runner::credentials::external_ca;
 use runner::credentials::keyring::{self, ROOT_CERTIFICATE};
-use runner::credentials::rotation::{Phase, Renew};
+use runner::credentials::rotation::{Phase, Rotation};
 use wire::Note;
 use wire::kubernetes::{CA, ETCD_CA};
 use wire::state::Retirement;
@@ -88,13 +88,13 @@ impl<'a> CaRotation<'a> {
         describe_kubernetes_impact(preview, &self.file.cluster, &self.kubernetes_cas);
     }
 
-    fn next_phase(&self) -> Renew {
-        Renew::Authorities { outside: !self.external_root_stays, of_engines: self.cause != Cause::Removal }
+    fn next_phase(&self) -> Rotation {
+        Rotation::Authorities { outside: !self.external_root_stays, of_engines: self.cause != Cause::Removal }
     }
 
     /// The first run that is left. The later ones restart the same servers.
-    pub fn first_run(&self) -> Renew {
-        if self.phase == Some(Phase::Settled) { self.next_phase() } else { Renew::AsBegun }
+    pub fn first_run(&self) -> Rotation {
+        if self.phase == Some(Phase::Settled) { self.next_phase() } else { Rotation::RepeatPhase }
     }
 
     /// Runs the confirmed rotation. `unattended`: no operator is there to distribute the new root certificate.

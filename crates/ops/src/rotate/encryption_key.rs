@@ -6,8 +6,8 @@ use components::ClusterFacts;
 use components::kubernetes::encryption;
 use model::HostName;
 use runner::Fleet;
-use runner::credentials::rotation::Renew;
-use runner::observe::facts::{self, FACTS_LIMIT};
+use runner::credentials::rotation::Rotation;
+use runner::observe::facts::{self, FACTS_TIMEOUT};
 use wire::{Facts, Note};
 
 use crate::cluster_file::ClusterFile;
@@ -19,7 +19,7 @@ use crate::session::Session;
 /// The connections to all hosts, and their facts.
 async fn observe_all(session: &Session, file: &ClusterFile) -> Result<(Fleet, BTreeMap<HostName, Facts>), Failure> {
     let mut fleet = session.connect(file).await?;
-    let facts = facts::facts(&file.cluster, &mut fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+    let facts = facts::collect(&file.cluster, &mut fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
     if !fleet.absent.is_empty() {
         return Err(fleet.explain(Note::new("kubernetes-key-needs-all")).into());
     }
@@ -39,14 +39,14 @@ pub(super) async fn check(session: &Session, file: &ClusterFile) -> Result<bool,
         return Err(Failure::input(Note::new("kubernetes-none")));
     }
     let (mut fleet, facts) = observe_all(session, file).await?;
-    let (state, _) = runner::observe::health::kept(&mut fleet, FACTS_LIMIT).await;
+    let (state, _) = runner::observe::health::stored_state_and_progress(&mut fleet, FACTS_TIMEOUT).await;
     let view = ClusterFacts { cluster: &file.cluster, facts: &facts, recover_with: None };
     Ok(state.is_some_and(|state| encryption::is_rotating(view, &state.secrets)))
 }
 
 /// A rotation that `resumes` keeps the key that the interrupted one generated.
-pub(super) fn first_run(resumes: bool) -> Renew {
-    if resumes { Renew::Nothing } else { Renew::EncryptionKey }
+pub(super) fn first_run(resumes: bool) -> Rotation {
+    if resumes { Rotation::Nothing } else { Rotation::EncryptionKey }
 }
 
 pub(super) async fn rotate(session: &Session, file: &ClusterFile, resumes: bool) -> Result<(), Failure> {
@@ -54,16 +54,16 @@ pub(super) async fn rotate(session: &Session, file: &ClusterFile, resumes: bool)
     let mut key = settled_key(session, file).await?;
     // A step that had to be retried may have used up the first run's passes.
     if key.is_none() {
-        apply(session, file, Renew::Nothing).await?;
+        apply(session, file, Rotation::Nothing).await?;
         key = settled_key(session, file).await?;
     }
     let in_use = key.ok_or_else(|| unfinished(false))?;
-    apply(session, file, Renew::RetireEncryptionKeys { in_use }).await?;
+    apply(session, file, Rotation::RetireEncryptionKeys { in_use }).await?;
     session.report(Level::Info, Note::new("kubernetes-key-rotated"));
     Ok(())
 }
 
-async fn apply(session: &Session, file: &ClusterFile, renew: Renew) -> Result<(), Failure> {
+async fn apply(session: &Session, file: &ClusterFile, renew: Rotation) -> Result<(), Failure> {
     let mode = Mode { explains_resumption: true, ..Mode::confirmed(renew) };
     match run::run(session, file, &RunOptions::default(), mode).await? {
         Some(report) if run::reached_all_hosts(&report) => Ok(()),

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use components::release;
 use model::{Cluster, Console, HostName, Role};
-use runner::credentials::rotation::Renew;
+use runner::credentials::rotation::Rotation;
 use serde::Serialize;
 use wire::Note;
 
@@ -56,7 +56,7 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
     let all = options.all;
     let scope = Rotated {
         accounts: if all {
-            runner::credentials::rotation::generated(&file.cluster, &supplied)
+            runner::credentials::rotation::generated_password_names(&file.cluster, &supplied)
         } else {
             options.accounts.clone()
         },
@@ -75,12 +75,12 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
     confirm(session, file, &scope, rotation.as_ref(), resumes).await?;
 
     if !scope.accounts.is_empty() {
-        let passwords = Renew::Passwords(scope.accounts.clone());
-        session.phase(Phase::RotatePasswords, renew_everywhere(session, file, passwords)).await?;
+        let passwords = Rotation::Passwords(scope.accounts.clone());
+        session.phase(Phase::RotatePasswords, rotate_on_all_hosts(session, file, passwords)).await?;
         session.report(Level::Info, Note::new("secret-rotated").with("accounts", scope.accounts.join(", ")));
     }
     if scope.backup_key {
-        session.phase(Phase::RotateBackupKey, renew_everywhere(session, file, Renew::BackupKey)).await?;
+        session.phase(Phase::RotateBackupKey, rotate_on_all_hosts(session, file, Rotation::BackupKey)).await?;
         session.report(Level::Info, Note::new("secret-backup-key-rotated"));
     }
     if let Some(rotation) = rotation {
@@ -104,9 +104,9 @@ async fn confirm(
     let mut runs = Vec::new();
     if !scope.accounts.is_empty() {
         let title = Note::new("rotate-plan-passwords").with("accounts", scope.accounts.join(", "));
-        runs.push((title, Renew::Passwords(scope.accounts.clone())));
+        runs.push((title, Rotation::Passwords(scope.accounts.clone())));
     }
-    runs.extend(scope.backup_key.then(|| (Note::new("rotate-plan-backup-key"), Renew::BackupKey)));
+    runs.extend(scope.backup_key.then(|| (Note::new("rotate-plan-backup-key"), Rotation::BackupKey)));
     runs.extend(rotation.map(|rotation| (Note::new("rotate-plan-authorities"), rotation.first_run())));
     runs.extend(
         scope.encryption_key.then(|| (Note::new("rotate-plan-encryption-key"), encryption_key::first_run(resumes_key))),
@@ -125,7 +125,7 @@ async fn confirm(
         if several && !fleet.absent.is_empty() {
             return Err(fleet.explain(Note::new("rotate-needs-all")).into());
         }
-        let plan = runner::execution::forecast::complete_run(&inputs, &mut fleet)
+        let plan = runner::execution::forecast::plan_complete_run(&inputs, &mut fleet)
             .await
             .map_err(|error| file.failure(error))?;
         has_steps |= !plan.is_empty();
@@ -146,13 +146,16 @@ async fn confirm(
 }
 
 /// The platform gets its new passwords in the same run.
-fn mode(file: &ClusterFile, renew: Renew) -> Mode {
+fn mode(file: &ClusterFile, renew: Rotation) -> Mode {
     let is_used = |name: &String| release::uses_secret(&file.cluster, name);
-    Mode { releases: matches!(&renew, Renew::Passwords(names) if names.iter().any(is_used)), ..Mode::confirmed(renew) }
+    Mode {
+        releases: matches!(&renew, Rotation::Passwords(names) if names.iter().any(is_used)),
+        ..Mode::confirmed(renew)
+    }
 }
 
 /// Renews secrets that a single run distributes to all hosts.
-async fn renew_everywhere(session: &Session, file: &ClusterFile, renew: Renew) -> Result<(), Failure> {
+async fn rotate_on_all_hosts(session: &Session, file: &ClusterFile, renew: Rotation) -> Result<(), Failure> {
     match run::run(session, file, &RunOptions::default(), mode(file, renew.clone())).await? {
         None => Err(Failure::cancelled(Note::new("secret-as-before"))),
         Some(report) if run::reached_all_hosts(&report) => Ok(()),
@@ -166,8 +169,9 @@ async fn renew_everywhere(session: &Session, file: &ClusterFile, renew: Renew) -
 }
 
 /// Each console checks its own copy of the password.
-fn stale_console_warning(cluster: &Cluster, renew: &Renew, absent: &BTreeMap<HostName, Note>) -> Option<Note> {
-    let is_rotated = matches!(renew, Renew::Passwords(accounts) if accounts.iter().any(|it| it == Console::PASSWORD));
+fn stale_console_warning(cluster: &Cluster, renew: &Rotation, absent: &BTreeMap<HostName, Note>) -> Option<Note> {
+    let is_rotated =
+        matches!(renew, Rotation::Passwords(accounts) if accounts.iter().any(|it| it == Console::PASSWORD));
     let control = cluster.with_role(Role::Control).into_iter().map(|host| &host.name);
     let hosts = comma_separated(control.filter(|host| absent.contains_key(*host)));
     (is_rotated && !hosts.is_empty()).then(|| Note::new("console-password-stale").with("hosts", hosts))

@@ -11,7 +11,7 @@ use std::sync::PoisonError;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use model::{BackupTo, Bootstrap, Channel, Cluster, DatabaseMode, DatabaseTls, SecretSource};
+use model::{BackupDestination, Bootstrap, Channel, Cluster, DatabaseMode, DatabaseTls, SecretSource};
 use runner::Fleet;
 pub use runner::credentials::secrets::certificate_warnings;
 use runner::credentials::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY, deployed};
@@ -73,7 +73,7 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
             add(format!("database.{parent}.passwordFrom"), user, source);
         }
     }
-    if let Some(BackupTo::S3 { access_key_from, secret_key_from, .. }) = cluster.backup_destination() {
+    if let Some(BackupDestination::S3 { access_key_from, secret_key_from, .. }) = cluster.backup_destination() {
         add("backup.to.s3.accessKeyFrom".to_owned(), S3_ACCESS_KEY, access_key_from);
         add("backup.to.s3.secretKeyFrom".to_owned(), S3_SECRET_KEY, secret_key_from);
     }
@@ -199,11 +199,11 @@ fn is_invalid(failure: &Failure) -> bool {
 }
 
 fn read_pem(session: &Session, path: &Path) -> Result<String, Failure> {
-    files::pem(&runner::connection::targets::expand(path, &session.settings.home), "tls-unreadable")
+    files::pem(&runner::connection::targets::expand_home(path, &session.settings.home), "tls-unreadable")
 }
 
 fn read_tls(session: &Session, certificate: &Path, key: &Path) -> Result<Vec<Secret>, Failure> {
-    let given = pki::given(
+    let given = pki::parse_supplied(
         &read_pem(session, certificate)?,
         &Secret::new(read_pem(session, key)?),
         time::OffsetDateTime::now_utc(),
@@ -226,7 +226,7 @@ pub(crate) fn read_database_ca(session: &Session, path: &Path) -> Result<String,
 
 /// Only the certificates: the file may also contain a key, and hosts get a copy that every user can read.
 fn read_ca(session: &Session, path: &Path, invalid: &str) -> Result<String, Failure> {
-    let text = files::pem(&runner::connection::targets::expand(path, &session.settings.home), CA_UNREADABLE)?;
+    let text = files::pem(&runner::connection::targets::expand_home(path, &session.settings.home), CA_UNREADABLE)?;
     let blocks =
         text.split("-----BEGIN ").filter_map(|block| block.split_inclusive("-----END CERTIFICATE-----").next());
     let blocks = blocks.filter(|block| block.starts_with("CERTIFICATE-----"));
@@ -312,10 +312,10 @@ impl<'c> LocalSecrets<'c> {
         if self.unresolved.is_empty() {
             return Ok(self.values);
         }
-        let state = runner::observe::health::kept(fleet, runner::FACTS_LIMIT).await.0;
+        let state = runner::observe::health::stored_state_and_progress(fleet, runner::FACTS_TIMEOUT).await.0;
         // Only a majority of the control hosts can show that there is no deployed value.
         if state.is_none() && runner::state::lock::require_reachable_majority(self.cluster, fleet).is_err() {
-            return Err(fleet.no_state().into());
+            return Err(fleet.missing_state_error().into());
         }
         self.complete_from(state.as_ref())
     }

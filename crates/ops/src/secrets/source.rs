@@ -88,7 +88,7 @@ pub fn read_secret(session: &Session, source: &SecretSource, origin: SecretOrigi
             Err(_) => Err(Note::new(code::SECRET_ENV_MISSING).with("name", name)),
         },
         SecretSource::File(path) => {
-            let path = runner::connection::targets::expand(path, &session.settings.home);
+            let path = runner::connection::targets::expand_home(path, &session.settings.home);
             let bytes = std::fs::read(&path)
                 .map_err(|e| Note::new(code::SECRET_FILE_UNREADABLE).with("path", path.display()).with("error", e))?;
             first_line(&bytes).map_err(|note| note.with("path", path.display()))

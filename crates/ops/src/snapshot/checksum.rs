@@ -21,7 +21,7 @@ pub(super) fn is_intact(path: &Path) -> Result<bool, Failure> {
             read => proof.update(buffer.get(..read).unwrap_or_default()),
         }
     }
-    Ok(proof.is_whole())
+    Ok(proof.is_intact())
 }
 
 pub(super) fn unwritable(path: &Path, error: &std::io::Error) -> Failure {

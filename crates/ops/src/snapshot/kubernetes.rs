@@ -32,13 +32,15 @@ fn contains(path: &Path, text: &str) -> io::Result<bool> {
 
 /// A warning if the minor version that kubeadm recorded in the snapshot differs from the running one.
 pub(super) fn minor_version_warning(snapshot: &Path, runs: u32) -> Option<Note> {
-    const NOTED: &[u8] = b"\nkubernetesVersion: v1.";
+    const VERSION_PREFIX: &[u8] = b"\nkubernetesVersion: v1.";
     let mut minors = BTreeSet::new();
     let note = |bytes: &[u8]| {
-        minors.extend(bytes.strip_prefix(NOTED).and_then(|digits| str::from_utf8(digits).ok()?.parse::<u32>().ok()));
+        minors.extend(
+            bytes.strip_prefix(VERSION_PREFIX).and_then(|digits| str::from_utf8(digits).ok()?.parse::<u32>().ok()),
+        );
         false
     };
-    any_window(snapshot, NOTED.len() + 2, note).ok()?;
+    any_window(snapshot, VERSION_PREFIX.len() + 2, note).ok()?;
     // Old revisions and free pages still contain earlier versions.
     let of = minors.last().filter(|of| **of != runs)?;
     Some(Note::new("snapshot-other-minor").with("of", format!("1.{of}")).with("runs", format!("1.{runs}")))

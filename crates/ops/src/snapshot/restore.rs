@@ -98,7 +98,7 @@ impl Prepared {
 
     /// The warnings for the preview of another workflow.
     pub fn cautions(&self, file: &ClusterFile) -> impl Iterator<Item = Note> {
-        [self.other_minor(file), self.ca_warning.clone(), database_waits(&self.members)].into_iter().flatten()
+        [self.other_minor(file), self.ca_warning.clone(), database_warning(&self.members)].into_iter().flatten()
     }
 
     /// `then` is done after the data has been replaced, and before Kubernetes starts again.
@@ -120,7 +120,7 @@ impl Prepared {
         }
         session.report(Level::Info, Note::new("snapshot-restored"));
         let report = run::run(session, file, &RunOptions { recover_with, ..RunOptions::default() }, mode).await?;
-        if let Some(note) = database_waits(&members) {
+        if let Some(note) = database_warning(&members) {
             session.report(Level::Notice, note);
         }
         report.ok_or(cancelled)
@@ -177,11 +177,11 @@ fn preview(file: &ClusterFile, prepared: &Prepared) -> Preview {
         };
         preview.add(Level::Info, note.with("hosts", comma_separated(&members.absent)));
     }
-    preview.add_cautions(database_waits(members));
+    preview.add_cautions(database_warning(members));
     preview
 }
 
-fn database_waits(members: &Members) -> Option<Note> {
-    let hosts = comma_separated(&members.unheard);
+fn database_warning(members: &Members) -> Option<Note> {
+    let hosts = comma_separated(&members.required_but_unreachable);
     (!hosts.is_empty()).then(|| Note::new("snapshot-database-waits").with("hosts", hosts))
 }

@@ -41,7 +41,7 @@ pub async fn list(session: &Session, file: &ClusterFile, kubernetes: bool) -> Re
 
 async fn listed(client: &mut Client<'_>, of: EtcdInstance) -> Result<Vec<ListedSnapshot>, Failure> {
     let listing = client.list().await?;
-    match (of, components::kubernetes_unsaved(&client.file.cluster)) {
+    match (of, components::kubernetes_backup_warning(&client.file.cluster)) {
         (EtcdInstance::Cluster, _) => Ok(listing.snapshots),
         (EtcdInstance::Kubernetes, Some(note)) if listing.kubernetes_snapshots.is_empty() => Err(Failure::input(note)),
         (EtcdInstance::Kubernetes, _) => Ok(listing.kubernetes_snapshots),
@@ -106,7 +106,7 @@ async fn open(
 ) -> Result<Saved, Failure> {
     let (link, mut authorities) = (client.host_for(HostPurpose::Reading).await?, None);
     if etcd.has_kubernetes {
-        authorities = snapshot::authorities(&link, name.clone(), identity.clone()).await?;
+        authorities = snapshot::decrypt_authorities(&link, name.clone(), identity.clone()).await?;
         if authorities.is_none() {
             client.session.report(Level::Warning, Note::new("snapshot-without-authorities"));
         }

@@ -61,14 +61,14 @@ fn contents(root: &Path, bytes: &mut usize) -> Result<ManifestContents, Failure>
         return Err(refused(Note::new("kubernetes-manifests-empty"), root));
     }
     let texts: Vec<_> = objects.iter().map(|object| object.text.as_str()).collect();
-    Ok(ManifestContents { digest: net::hash::of(texts.join("\n---\n").as_bytes()).hex().to_owned(), objects })
+    Ok(ManifestContents { digest: net::hash::digest_bytes(texts.join("\n---\n").as_bytes()).hex().to_owned(), objects })
 }
 
 /// Adds the contents of its manifests to `cluster`, whose file is in `directory`.
 pub(super) fn read(directory: &Path, home: &Path, cluster: &mut Cluster) -> Result<Vec<Missing>, Failure> {
     let (mut missing, mut bytes) = (Vec::new(), 0);
     for Manifest { path: written, contents: read } in cluster.kubernetes.iter_mut().flat_map(|it| &mut it.manifests) {
-        let path = directory.join(runner::connection::targets::expand(written, home));
+        let path = directory.join(runner::connection::targets::expand_home(written, home));
         if path.try_exists().is_ok_and(|exists| !exists) {
             missing.push(Missing { written: written.clone(), path });
         } else {

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use components::uploads;
 use model::{Cluster, HostName, Service, SourceContents};
 use runner::connection::call;
-use runner::{FACTS_LIMIT, Fleet};
+use runner::{FACTS_TIMEOUT, Fleet};
 use wire::Note;
 use wire::note::FILE_KEY;
 
@@ -54,7 +54,8 @@ impl LocalSources {
             // Only root can enter the directory with a container's files.
             let (on_host, mut usage) = (run.runtime().is_none(), scan::Usage::default());
             for (target, source) in &mut run.sources {
-                let root = directory.join(runner::connection::targets::expand(&source.path, &session.settings.home));
+                let root =
+                    directory.join(runner::connection::targets::expand_home(&source.path, &session.settings.home));
                 if root.try_exists().is_ok_and(|exists| !exists) {
                     missing.push(Missing { service: name.clone(), target: target.clone(), path: root });
                     continue;
@@ -94,7 +95,7 @@ impl LocalSources {
             Some(call::facts(services.map(|service| uploads::index_query(&service.name).into()).collect()))
         };
         // The run itself reports the hosts that do not answer.
-        let answers = runner::connection::fleet::ask(&fleet.links, FACTS_LIMIT, indexes).await;
+        let answers = runner::connection::fleet::call_each(&fleet.links, FACTS_TIMEOUT, indexes).await;
         let facts = answers.into_iter().filter_map(|(host, facts)| Some((host, facts.ok()?))).collect();
         let state = runner::state::revision::newest(&facts).filter(|state| state.cluster == cluster.name);
         // Only a majority of the control hosts can show that a source was never deployed.
@@ -102,7 +103,7 @@ impl LocalSources {
             && state.is_none()
             && runner::state::lock::require_reachable_majority(cluster, fleet).is_err()
         {
-            return Err(fleet.no_state().into());
+            return Err(fleet.missing_state_error().into());
         }
         let applied = state.and_then(|state| model::parse(&state.file).ok());
         self.require_deployed(cluster, applied.as_ref())?;

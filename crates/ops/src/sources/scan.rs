@@ -23,12 +23,12 @@ pub(super) struct Usage {
 /// The entries of a source by their relative paths. No file has been read yet, so that a limit is enforced at once.
 pub(super) struct Tree(BTreeMap<String, (PathBuf, Metadata)>);
 
-fn about(note: Note, path: &Path) -> Note {
+fn with_path(note: Note, path: &Path) -> Note {
     note.with("path", printable(&path.to_string_lossy()))
 }
 
 fn unreadable(path: &Path) -> impl Fn(io::Error) -> Note {
-    move |error| about(Note::new("source-unreadable"), path).with("error", error)
+    move |error| with_path(Note::new("source-unreadable"), path).with("error", error)
 }
 
 /// `root` may be a symbolic link. Below it, only links to regular files inside the source are followed: any other link
@@ -42,7 +42,7 @@ pub(super) fn walk(root: &Path, usage: &mut Usage) -> Result<Tree, Note> {
             && path.is_symlink()
             && !path.canonicalize().is_ok_and(|real| real.starts_with(&real_root) && real.is_file())
         {
-            return Err(about(Note::new("source-link"), &path));
+            return Err(with_path(Note::new("source-link"), &path));
         }
         let metadata = fs::metadata(&path).map_err(unreadable(&path))?;
         if metadata.is_dir() {
@@ -50,14 +50,14 @@ pub(super) fn walk(root: &Path, usage: &mut Usage) -> Result<Tree, Note> {
                 let child = child.map_err(unreadable(&path))?;
                 let name = child.file_name().into_string().ok();
                 let name = name.filter(|name| Listing::allows_name(name) && printable(name) == name.as_str());
-                let name = name.ok_or_else(|| about(Note::new("source-name"), &child.path()))?;
+                let name = name.ok_or_else(|| with_path(Note::new("source-name"), &child.path()))?;
                 usage.add(root, 1, 0)?;
                 pending.push((if relative.is_empty() { name } else { format!("{relative}/{name}") }, child.path()));
             }
         } else if metadata.is_file() {
             usage.add(root, 0, metadata.len())?;
         } else {
-            return Err(about(Note::new("source-special"), &path));
+            return Err(with_path(Note::new("source-special"), &path));
         }
         tree.insert(relative, (path, metadata));
     }
@@ -71,7 +71,7 @@ impl Usage {
         if self.entries <= FileSource::MAX_ENTRIES && self.bytes <= FileSource::MAX_BYTES {
             return Ok(());
         }
-        let note = about(Note::new("source-too-large"), root);
+        let note = with_path(Note::new("source-too-large"), root);
         Err(note.with("entries", FileSource::MAX_ENTRIES).with("mib", FileSource::MAX_BYTES >> 20))
     }
 }
@@ -131,7 +131,7 @@ mod tests {
             symlink("../server", root.join("static/.link")).unwrap();
         });
         let file = |content: &[u8], executable| SourceEntry::File {
-            sha256: net::hash::of(content).hex().to_owned(),
+            sha256: net::hash::digest_bytes(content).hex().to_owned(),
             size: content.len() as u64,
             executable,
         };

@@ -21,7 +21,7 @@ use super::archive::Archive;
 use crate::logs::tail::{self, Tail, Window};
 
 /// Each command on the host has 30 seconds.
-const LIMIT: Duration = Duration::from_secs(40);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// File names and commands. None lists the arguments or the environment of processes, which may hold unknown secrets.
 const COMMANDS: [(&str, &str); 7] = [
@@ -48,13 +48,13 @@ pub(super) struct Inspection {
 
 pub(super) type Inspections = BTreeMap<HostName, Result<Inspection, Note>>;
 
-fn printed(command: &str) -> Query<Output> {
+fn command_query(command: &str) -> Query<Output> {
     query::printed(command.split(' ').map(str::to_owned).collect(), None)
 }
 
 /// The version of the binary that the host's daemons run, which may be older than this one.
 fn installed_version() -> Query<Output> {
-    printed(&format!("{} --version", wire::PROGRAM))
+    command_query(&format!("{} --version", wire::PROGRAM))
 }
 
 fn packages(cluster: &Cluster, host: &Host) -> Query<Versions> {
@@ -74,12 +74,12 @@ pub(super) async fn inspect(cluster: &Cluster, fleet: &Fleet) -> Inspections {
 
 async fn inspect_host(cluster: &Cluster, host: &Host, link: &Link) -> Result<Inspection, Note> {
     let paths = components::logs::secret_files(cluster, host);
-    let commands = COMMANDS.iter().map(|(_, command)| printed(command)).chain([installed_version()]);
+    let commands = COMMANDS.iter().map(|(_, command)| command_query(command)).chain([installed_version()]);
     let mut queries: Vec<FactQuery> =
         commands.chain(paths.iter().map(|path| files::read_query(path))).map(Into::into).collect();
     queries.push(packages(cluster, host).into());
-    let facts = link.call(call::facts(queries), LIMIT).await?;
-    let (mut secret_files, unread) = files::private_on_host(cluster, link, LIMIT).await?;
+    let facts = link.call(call::facts(queries), QUERY_TIMEOUT).await?;
+    let (mut secret_files, unread) = files::private_on_host(cluster, link, QUERY_TIMEOUT).await?;
     secret_files.extend(paths.iter().filter_map(|path| files::content(&facts, path)));
     Ok(Inspection { facts, secret_files, unread })
 }
@@ -106,7 +106,7 @@ pub(super) fn add_facts(
                 continue;
             }
             None => {
-                archive.omit(&directory, Some(name), absence(fleet, name));
+                archive.omit(&directory, Some(name), absence_reason(fleet, name));
                 continue;
             }
         };
@@ -121,7 +121,7 @@ pub(super) fn add_facts(
         archive.add_json(&format!("{directory}/facts.json"), &summary);
         for (file, command) in COMMANDS {
             let path = format!("{directory}/{file}.txt");
-            match facts.get(&printed(command)) {
+            match facts.get(&command_query(command)) {
                 Some(Err(error)) => archive.omit(&path, Some(name), Note::new("host-error").with("error", error)),
                 Some(Ok(output)) => archive.add_text(&path, output),
                 None => {}
@@ -147,7 +147,7 @@ pub(super) fn add_facts(
     archive.add_json("versions.json", &versions);
 }
 
-fn absence(fleet: &Fleet, host: &HostName) -> Note {
+fn absence_reason(fleet: &Fleet, host: &HostName) -> Note {
     fleet.absent.get(host).cloned().unwrap_or_else(|| Note::new("host-absent").with("host", host))
 }
 
@@ -164,7 +164,7 @@ pub(super) async fn add_logs(
     for (host, inspection) in inspections {
         let directory = format!("hosts/{host}/logs");
         match fleet.links.get(host) {
-            None => archive.omit(&directory, Some(host), absence(fleet, host)),
+            None => archive.omit(&directory, Some(host), absence_reason(fleet, host)),
             Some(_) if inspection.is_err() && !has_state => {
                 archive.omit(&directory, Some(host), Note::new("support-logs-withheld"));
             }
@@ -216,7 +216,7 @@ fn surplus(entries: &[LogEntry], bytes: usize) -> usize {
 fn text(entries: &[LogEntry]) -> String {
     let mut text = String::new();
     for entry in entries {
-        let (second, millisecond) = (backup::written(entry.at_ms / 1000).replace(' ', "T"), entry.at_ms % 1000);
+        let (second, millisecond) = (backup::format_time(entry.at_ms / 1000).replace(' ', "T"), entry.at_ms % 1000);
         let pid = entry.pid.map_or_else(|| "-".to_owned(), |pid| pid.to_string());
         for line in entry.message.lines() {
             let _ = writeln!(text, "{second}.{millisecond:03}Z {}[{pid}]: {line}", entry.unit);

@@ -63,7 +63,7 @@ pub async fn create(
 ) -> Result<Bundle, Failure> {
     logs::check_limits(Some(options.since_ms), options.until_ms, Some(options.lines))?;
     let now_ms = runner::observe::facts::now_ms();
-    let stamp = backup::written(now_ms / 1000).replace(['-', ':'], "").replace(' ', "T");
+    let stamp = backup::format_time(now_ms / 1000).replace(['-', ':'], "").replace(' ', "T");
     let name = format!("quorate-support-{}-{stamp}Z", file.cluster.name);
     let path = options.output.clone().unwrap_or_else(|| format!("{name}.tar.gz").into());
     archive::check_destination(&path)?;

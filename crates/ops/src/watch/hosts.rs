@@ -17,7 +17,7 @@ use crate::history::{Filter, Report, Timeline};
 use crate::logs::{self, LogFilter, Logs};
 use crate::session::Session;
 
-const METRICS_LIMIT: Duration = Duration::from_secs(3);
+const METRICS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The hosts that were reachable at one moment. It keeps their connections open.
 #[derive(Clone)]
@@ -38,7 +38,7 @@ impl Hosts {
         let cluster = self.cluster();
         let request =
             |name: &HostName| Some(call::agent_metrics(SocketAddr::new(cluster.host(name)?.address, AGENT_PORT)));
-        let replies = runner::connection::fleet::ask(&self.fleet.links, METRICS_LIMIT, request).await;
+        let replies = runner::connection::fleet::call_each(&self.fleet.links, METRICS_TIMEOUT, request).await;
         replies.into_iter().filter_map(|(host, reply)| Some((host, reply.ok()??))).collect()
     }
 
@@ -56,7 +56,7 @@ impl Hosts {
     pub async fn backups(self) -> Result<Listing, Failure> {
         let (cluster, mut listing) = (&self.applied.cluster, Listing::default());
         let mut client = Client { session: &self.session, file: &self.applied, fleet: self.fleet };
-        if !components::backup_keepers(cluster).is_empty() {
+        if !components::backup_access_hosts(cluster).is_empty() {
             listing = client.list().await?;
         }
         if !cluster.files_backup_hosts().is_empty() {

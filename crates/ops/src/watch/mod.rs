@@ -14,7 +14,7 @@ use model::HostName;
 use planner::health::{Health, State};
 use runner::connection::call;
 use runner::observe::facts::now_ms;
-use runner::observe::health::{Kept, status_with_reports, stored_records};
+use runner::observe::health::{StoredRecords, status_with_reports, stored_records};
 use tokio::task::JoinSet;
 use wire::{ClusterState, Note, ProbeReport};
 
@@ -31,7 +31,7 @@ const PLATFORM_INTERVAL: Duration = Duration::from_secs(30);
 const FAILING_PLATFORM_INTERVAL: Duration = Duration::from_secs(10);
 /// The first status waits this long for the platform's checks, and later ones do not wait.
 const FIRST_PLATFORM_WAIT: Duration = Duration::from_secs(2);
-const CLOCK_LIMIT: Duration = Duration::from_secs(1);
+const CLOCK_TIMEOUT: Duration = Duration::from_secs(1);
 /// A smaller difference between the clocks cannot be told from the delay of the reply.
 const CLOCK_PRECISION_MS: u64 = 1500;
 
@@ -140,7 +140,7 @@ impl Watcher {
     }
 
     /// Connects to the hosts of the applied revision, and returns their stored state.
-    async fn refresh(&mut self) -> Result<Kept, WatchError> {
+    async fn refresh(&mut self) -> Result<StoredRecords, WatchError> {
         let (mut kept, is_settled) = self.read_state().await?;
         if !is_settled {
             kept = self.read_state().await?.0;
@@ -157,7 +157,7 @@ impl Watcher {
 
     /// Also returns `false` if there are hosts to connect to at once: those of a new revision, or those whose
     /// connection has broken, which does not prove that they are down.
-    async fn read_state(&mut self) -> Result<(Kept, bool), WatchError> {
+    async fn read_state(&mut self) -> Result<(StoredRecords, bool), WatchError> {
         let file = self.applied.as_ref().map_or(&self.file, |applied| &applied.file);
         self.connections.maintain(&self.session, file, self.applied.is_some()).await?;
         let kept = stored_records(&mut self.connections.fleet, PROBE_TIMEOUT).await;
@@ -226,7 +226,7 @@ fn known_hosts(file: &ClusterFile) -> Option<Vec<u8>> {
 /// By how much cluster time is ahead of this machine's clock.
 async fn clock_offset_ms(hosts: &Hosts) -> Option<i64> {
     let link = hosts.fleet.links.values().next()?;
-    let index = link.call(call::history_index(i64::MAX), CLOCK_LIMIT).await.ok()?;
+    let index = link.call(call::history_index(i64::MAX), CLOCK_TIMEOUT).await.ok()?;
     Some(index.now_ms.saturating_sub(now_ms()))
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use components::backups_in;
+use components::local_backup_directory;
 use model::{Cluster, HostName};
 use wire::{Facts, Note, query};
 
@@ -13,7 +13,7 @@ const AUTO_CLEANED_DIRECTORY: &str = "/var/tmp";
 
 pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts() {
-        let Some(path) = backups_in(check.cluster, host) else { continue };
+        let Some(path) = local_backup_directory(check.cluster, host) else { continue };
         let warn = |code: &str| Note::new(code).with("path", path.display());
         if path.starts_with(AUTO_CLEANED_DIRECTORY) {
             check.add_for_host(Severity::Warning, host, warn("preflight-backup-cleared"));
@@ -33,7 +33,7 @@ pub(super) fn check(check: &mut Check<'_>) {
 /// A note for the first reachable host that lacks the backup directory.
 pub fn no_backups(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
     cluster.hosts.iter().find_map(|host| {
-        let path = backups_in(cluster, host)?;
+        let path = local_backup_directory(cluster, host)?;
         let missing = !facts.get(&host.name)?.get(&query::directory(path))?.exists;
         missing.then(|| Note::new("plan-backup-missing").with("host", &host.name).with("path", path.display()))
     })

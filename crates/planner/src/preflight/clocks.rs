@@ -71,7 +71,8 @@ fn offset_error(host: &HostName, ahead: i64) -> Option<Finding> {
 pub fn certificate_clock_errors(cluster: &Cluster, plan: &Plan, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
     let sets_clock = |step: &&Step| step.component == components::TIME && step.stage == Stage::Run;
     let set: BTreeSet<_> = plan.steps.iter().filter(sets_clock).map(|step| &step.host).collect();
-    let signed: BTreeSet<_> = plan.steps.iter().filter(|step| step.signs()).map(|step| &step.host).collect();
+    let signed: BTreeSet<_> =
+        plan.steps.iter().filter(|step| step.issues_certificate()).map(|step| &step.host).collect();
     let of = |host: &Host| {
         let keeps_offset = signed.contains(&host.name) && !(set.contains(&host.name) && is_time_client(cluster, host));
         offset_error(&host.name, *ahead.get(&host.name).filter(|_| keeps_offset)?)
@@ -81,7 +82,7 @@ pub fn certificate_clock_errors(cluster: &Cluster, plan: &Plan, ahead: &BTreeMap
 
 /// The clock errors if most hosts have one, which means that the operator's clock is wrong. CA renewal would use that
 /// clock.
-pub fn outvoted(cluster: &Cluster, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
+pub fn operator_clock_errors(cluster: &Cluster, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
     let trusted = cluster.hosts.iter().filter(|host| !is_time_client(cluster, host));
     let ahead: Vec<_> = trusted.filter_map(|host| ahead.get_key_value(&host.name)).collect();
     let found: Vec<_> = ahead.iter().filter_map(|(host, ms)| offset_error(host, **ms)).collect();

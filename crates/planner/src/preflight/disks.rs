@@ -27,7 +27,7 @@ pub(super) fn check(check: &mut Check<'_>) {
         for query in queries(check.cluster, host) {
             let Some(Some(disk)) = facts.get(&query) else { continue };
             // Several engines on one disk are one finding.
-            if disk.tight() && named.insert(&disk.mount) {
+            if disk.is_nearly_full() && named.insert(&disk.mount) {
                 let note = Note::new("preflight-disk-filling").with("mount", disk.mount.display());
                 let logs = disk.logs >> 20;
                 let note = note.with("logs", if logs == 0 { "none".to_owned() } else { logs.to_string() });

@@ -2,7 +2,7 @@
 //!
 //! Each host that needs it probes it separately, because account permissions and latency differ between hosts.
 
-use components::{At, external_facts};
+use components::{HostFacts, external_facts};
 use model::{Cluster, DatabaseMode, DatabaseTls, Host, PlatformKind, Schema};
 use wire::{ExternalError, ExternalFacts, Grant, Note, SchemaFacts};
 
@@ -21,7 +21,7 @@ const MIGRATION_PRIVILEGES: [&str; 9] =
 pub(super) fn check(check: &mut Check<'_>) {
     let cluster = check.cluster;
     for (host, facts) in check.hosts() {
-        match external_facts(At { cluster, host, facts }) {
+        match external_facts(HostFacts { cluster, host, facts }) {
             Some(Ok(seen)) => check_server(check, host, seen),
             Some(Err(failure)) => check.add_for_host(Severity::Error, host, connection_note(cluster, failure)),
             None => {}

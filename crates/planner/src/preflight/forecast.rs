@@ -6,7 +6,7 @@ use components::{ClusterFacts, Start};
 use model::{Cluster, Host, HostName};
 use wire::{Facts, Note};
 
-use super::{Check, Finding, Severity, refusals, taken};
+use super::{Check, Finding, Severity, address_conflicts, refusals};
 use crate::Plan;
 use crate::select::Selection;
 
@@ -33,15 +33,17 @@ pub fn project_removal(cluster: &Cluster, facts: &mut BTreeMap<HostName, Facts>,
 /// Why this file will be refused, given [projected](project_removal) facts.
 pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leaving: &[Host]) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
-    if !super::of_new(cluster, facts).is_empty() {
-        check.findings = taken(cluster, facts);
+    if !super::conflict_queries(cluster, facts).is_empty() {
+        check.findings = address_conflicts(cluster, facts);
     }
     refusals::check_without_groups(&mut check, &Selection::default());
     let view = ClusterFacts { cluster, facts, recover_with: None };
     for (host, former) in renamed(cluster, leaving) {
         // The removal frees its processes, ports and mounts. Only its data can conflict.
         check.findings.retain(|finding| finding.host.as_ref() != Some(&host.name));
-        for component in crate::leave::groups(cluster, host).filter(|c| c.descriptor().refusals_are_per_host) {
+        for component in
+            crate::leave::stateful_components(cluster, host).filter(|c| c.descriptor().refusals_are_per_host)
+        {
             // The component's own advice is for stale data, and these are still in use.
             if matches!(component.membership().plan(view).starts.get(&host.name), Some(Start::Refused(_))) {
                 let note = Note::new("replace-same-machine").with("former", former).with("component", component.id());

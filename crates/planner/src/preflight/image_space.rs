@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use model::HostName;
-use wire::engines::{DESCRIPTION, ENGINES, directory, no_room};
+use wire::engines::{DESCRIPTION, ENGINES, directory, space_error};
 use wire::query::{self, Query};
 use wire::{Architecture, Disk, FactQuery, Facts};
 
@@ -30,7 +30,7 @@ impl ImageSpace<'_> {
             .filter(|(_, f)| f.architecture == self.architecture && f.get(&self.image_exists()) != Some(&true));
         let finding = |(host, facts): (&HostName, &Facts)| {
             let free = disks().find_map(|query| facts.get(&query)?.as_ref()).map(|disk| disk.free);
-            Some(Finding { severity: Severity::Error, host: Some(host.clone()), note: no_room(self.bytes, free?)? })
+            Some(Finding { severity: Severity::Error, host: Some(host.clone()), note: space_error(self.bytes, free?)? })
         };
         lacking.filter_map(finding).collect()
     }

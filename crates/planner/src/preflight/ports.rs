@@ -7,7 +7,7 @@ use components::Port;
 use model::{Cluster, Host};
 use wire::facts::Listening;
 use wire::query::{self, Query};
-use wire::{Facts, Note, Refusal};
+use wire::{BlockedTraffic, Facts, Note};
 
 use super::{Check, Severity};
 
@@ -66,8 +66,9 @@ fn check_listeners(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BT
         // The process names of a service are unknown, so match its unit.
         let named = || {
             components::service_runs(check.cluster, host, &listening.unit)
-                || wire::service::of_unit(&listening.unit)
-                    .is_some_and(|name| facts.owned.contains(&format!("unit:{}", wire::singleton::keeper(name))))
+                || wire::service::of_unit(&listening.unit).is_some_and(|name| {
+                    facts.owned.contains(&format!("unit:{}", wire::singleton::lease_controller_unit(name)))
+                })
         };
         if expected.is_empty() && (facts.owned.contains(&format!("unit:{}", listening.unit)) || named()) {
             continue;
@@ -105,13 +106,13 @@ fn in_the_way(cluster: &Cluster, host: &Host, listening: &Listening) -> bool {
 }
 
 /// Queries which required traffic the host's firewall blocks.
-pub(super) fn query(cluster: &Cluster, host: &Host) -> Query<Option<Refusal>> {
-    query::firewall(components::openings(cluster, host))
+pub(super) fn query(cluster: &Cluster, host: &Host) -> Query<Option<BlockedTraffic>> {
+    query::firewall(components::firewall_rules(cluster, host))
 }
 
 fn check_firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     let Some(Some(refusal)) = facts.get(&query(check.cluster, host)) else { return };
-    let note = |code: &str| Note::new(code).with("by", &refusal.by).with("what", refusal.what());
+    let note = |code: &str| Note::new(code).with("by", &refusal.by).with("what", refusal.describe_ports());
     if check.cluster.firewall == model::Firewall::Managed && refusal.manageable {
         let finding = match refusal.plugin_traffic() {
             Some(traffic) => note("preflight-firewall-plugin-managed").with("traffic", traffic),

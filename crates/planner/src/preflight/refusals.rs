@@ -46,7 +46,7 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
         let membership = component.membership().plan(view);
         // A host that only lost a role is reported by `check_unwanted_data`.
         let left = |name: &String| check.cluster.host(&HostName::from(name.as_str())).is_none();
-        omitted_hosts.extend(membership.strangers.into_iter().filter(left));
+        omitted_hosts.extend(membership.unknown_members.into_iter().filter(left));
         for (host, start) in membership.starts {
             let Start::Refused(note) = start else { continue };
             // The finding about the engine switch already explains the conflicting data.
@@ -84,7 +84,7 @@ pub(super) fn check_without_groups(check: &mut Check<'_>, selection: &Selection)
     check_unwanted_data(check, &exchanged, None, applied.as_ref());
     check_settings(check, selection);
     check_agreement(check, view, selection);
-    check.findings.extend(refused_on(view, &Vec::from_iter(view.facts.keys().cloned()), selection));
+    check.findings.extend(host_refusals(view, &Vec::from_iter(view.facts.keys().cloned()), selection));
 }
 
 /// Hosts that cannot take a value that must be the same across the cluster.
@@ -137,7 +137,7 @@ fn is_foreign(note: &Note) -> bool {
 }
 
 /// The refusals on these hosts that do not depend on other group members. Some of them need preflight's facts.
-pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Selection) -> Vec<Finding> {
+pub fn host_refusals(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Selection) -> Vec<Finding> {
     let mut check = Check { cluster: view.cluster, facts: view.facts, findings: Vec::new() };
     // With a refused change in the file, further findings would be misleading.
     if refused_change(&check, applied(view.facts.values()).as_ref()).is_some() {

@@ -42,7 +42,7 @@ pub fn check_upgrade(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) ->
 }
 
 /// A refusal if the host's data, from any installation, was written by a newer engine than `version` returns.
-pub fn outdated(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Option<Note> {
+pub fn newer_data_refusal(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Option<Note> {
     components::all().iter().filter_map(|c| c.descriptor().engine).find_map(|engine| {
         let noted = engine.noted.iter().filter_map(|file| {
             let text = facts.get(&query::file(file))?.as_ref()?;
@@ -72,7 +72,7 @@ pub fn check_plan_upgrades(cluster: &Cluster, plan: &Plan) -> Result<BTreeSet<No
 
 /// Refuses an image that is not signed by the trusted key: `wanted` from the cluster file, or else the signer of the
 /// current image.
-pub fn distrusted(before: Option<&Image>, wanted: Option<&str>, new: &Image) -> Option<Note> {
+pub fn signer_refusal(before: Option<&Image>, wanted: Option<&str>, new: &Image) -> Option<Note> {
     let signer = new.signer.as_deref();
     let (code, wanted) = match (wanted, before.and_then(|before| before.signer.as_deref())) {
         (Some(wanted), _) => ("engines-signer-wrong", wanted),
@@ -128,7 +128,7 @@ mod tests {
     fn an_image_must_be_signed_by_the_trusted_key() {
         let by = |key: Option<&str>| Image { signer: key.map(str::to_owned), ..Image::default() };
         let evaluate =
-            |before: Option<&Image>, wanted, new| distrusted(before, wanted, &by(new)).map(|note| note.to_string());
+            |before: Option<&Image>, wanted, new| signer_refusal(before, wanted, &by(new)).map(|note| note.to_string());
         let (ours, unsigned) = (by(Some("ours")), by(None));
         for (before, wanted, new) in [
             (None, None, None),

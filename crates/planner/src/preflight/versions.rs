@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, Component, Deployable, Engine, installed};
+use components::{Component, Deployable, Engine, HostFacts, installed};
 use model::{Cluster, Engines, Host, HostName};
 use wire::engines::ImageSet;
 use wire::query::{self, Query, Versions};
@@ -32,14 +32,18 @@ fn query(cluster: &Cluster, host: &Host) -> Option<Query<Versions>> {
 
 /// The first host that cannot use its image, with the reason. The image lacks a package that every image should have,
 /// or one that the host has from the previous image, or a component refuses it.
-pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &ImageSet) -> Option<(HostName, Note)> {
+pub fn first_image_refusal(
+    cluster: &Cluster,
+    facts: &BTreeMap<HostName, Facts>,
+    images: &ImageSet,
+) -> Option<(HostName, Note)> {
     let whole = installed::packages_for(&[]).iter().all(|package| images.images().all(|image| image.has(package.name)));
     cluster.hosts.iter().find_map(|host| {
-        let at = At { cluster, host, facts: facts.get(&host.name)? };
+        let at = HostFacts { cluster, host, facts: facts.get(&host.name)? };
         let image = images.nearest(at.facts.architecture);
         let lacks = |resource| match resource {
             Resource::Package { name, image: from, .. } if !image.has(&name) => {
-                let expected = from.is_some() || installed::is_taken(&name, &at.facts.owned);
+                let expected = from.is_some() || installed::is_from_image(&name, &at.facts.owned);
                 expected.then(|| Note::new("engines-lack").with("package", name))
             }
             _ => None,
@@ -58,7 +62,8 @@ pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &Im
 /// The refusals of a run with these images, as far as they can be found without a plan.
 pub fn image_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &ImageSet) -> Vec<Finding> {
     let of_host = |host: &Host| {
-        let at = At { cluster, host, facts: facts.get(&host.name).filter(|facts| lacks_package_manager(facts))? };
+        let at =
+            HostFacts { cluster, host, facts: facts.get(&host.name).filter(|facts| lacks_package_manager(facts))? };
         let image = images.nearest(at.facts.architecture);
         let mut wanted = components::on(cluster, host).flat_map(|c| installed::desired(c, at, image));
         wanted.find_map(|resource| match resource {
@@ -66,7 +71,7 @@ pub fn image_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, imag
             _ => None,
         })
     };
-    let refused = lacking(cluster, facts, images)
+    let refused = first_image_refusal(cluster, facts, images)
         .map_or_else(|| cluster.hosts.iter().filter_map(of_host).collect(), |one| vec![one]);
     refused.into_iter().map(error).collect()
 }
@@ -92,7 +97,7 @@ pub(super) fn check(check: &mut Check<'_>) {
     }
     for (host, facts) in check.hosts().filter(|_| !image) {
         let Some(offered) = offered(check.cluster, host, facts) else { continue };
-        if let Some(note) = upgrade::outdated(facts, |package| offered.get(package).cloned()) {
+        if let Some(note) = upgrade::newer_data_refusal(facts, |package| offered.get(package).cloned()) {
             check.add_for_host(Severity::Error, host, note);
         }
         let mut missing = Vec::new();

@@ -2,7 +2,7 @@
 
 use planner::instances::{Instance, InstanceHealth, SingletonRole, UnitState, UnitStatus, holds_lease, instances};
 use planner::restart::{self, Restart, explain};
-use wire::maintenance::{Maintained, Maintenance};
+use wire::maintenance::{Maintenance, MaintenanceEntry};
 use wire::{Fact, FactQuery, Facts};
 
 use super::*;
@@ -45,7 +45,7 @@ fn listed(probed: &Probed, in_maintenance: &str) -> Vec<Instance> {
 
 fn listed_with_active(probed: &Probed, in_maintenance: &str, active: &str) -> Vec<Instance> {
     let store = probed.cluster.services.iter().find(|service| service.name == "store").unwrap();
-    let entry = Maintained { host: in_maintenance.to_owned(), since_ms: 0, by: String::new(), quiet: true };
+    let entry = MaintenanceEntry { host: in_maintenance.to_owned(), since_ms: 0, by: String::new(), quiet: true };
     let facts = |host: &HostName| Facts {
         answers: [(FactQuery::from(holds_lease(store)).key(), Fact::Exists(host.as_str() == active))].into(),
         maintenance: Maintenance { changed_ms: 1, hosts: vec![entry.clone()] },

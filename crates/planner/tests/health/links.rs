@@ -38,7 +38,7 @@ fn a_host_that_may_have_the_only_working_link_is_not_safe_to_stop() {
         (&unlocated, "node2", false),
         (&unlocated, "node3", true),
     ] {
-        assert_eq!(planner::guard::without(probed.seen(), &[host.into()]).is_ok(), is_safe, "{host}");
+        assert_eq!(planner::guard::refuse_outage(probed.seen(), &[host.into()]).is_ok(), is_safe, "{host}");
     }
 }
 

@@ -83,13 +83,13 @@ fn a_platform_that_is_down_or_missing_blocks_no_repair() {
         for component in ["kubelet", "kubernetes", "vip"] {
             assert_eq!(probed.guard(component, "node1"), "go on", "{results} {component}");
         }
-        assert_eq!(planner::guard::without(probed.seen(), &["node1".into()]), Ok(()), "{results}");
+        assert_eq!(planner::guard::refuse_outage(probed.seen(), &["node1".into()]), Ok(()), "{results}");
     }
 }
 
 #[test]
 fn the_last_host_that_logs_in_is_not_stopped() {
-    let refusal = planner::guard::without(logins(".dd").seen(), &["node1".into()]).unwrap_err();
+    let refusal = planner::guard::refuse_outage(logins(".dd").seen(), &["node1".into()]).unwrap_err();
     assert_eq!(refusal.args["capabilities"], "platform");
 }
 

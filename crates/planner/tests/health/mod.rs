@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 
 use crate::common::{cluster, healthy_reports};
 use model::{Cluster, HostName, Preset};
-use planner::guard::{check_maintenance_reliance, doubts, guard, hosts_to_probe};
+use planner::guard::{check_maintenance_reliance, guard, hosts_to_probe, inconclusive_probes};
 use planner::health::{ClusterReports, Health, State, health};
 use wire::{Note, ProbeReport};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use components::Subject;
-use planner::confirmation::{Confirmation, TIMEOUT_PATIENCE};
+use planner::confirmation::{CONFIRMATION_TIMEOUT, Confirmation};
 use planner::outage::{Cause, Outage, check};
 
 use super::*;
@@ -113,7 +113,7 @@ fn a_probe_that_times_out_does_not_allow_a_stop() {
     for (case, rounds, expected) in [
         ("a slow service", vec![(start, slow_service()), (later, slow_service())], None),
         ("it passes later", vec![(start, slow_service()), (later, with_solo())], Some(false)),
-        ("it hangs", vec![(start, slow_service()), (TIMEOUT_PATIENCE, slow_service())], Some(true)),
+        ("it hangs", vec![(start, slow_service()), (CONFIRMATION_TIMEOUT, slow_service())], Some(true)),
         ("it is stopped", vec![(start, with_solo().failing("service/solo", "node3"))], Some(true)),
         ("a slow member that the quorum needs", vec![(start, slow_member(last_two()))], None),
         ("either of two may work", vec![(start, slow_member(timing_out(healthy(), "galera", "node1")))], None),

@@ -17,7 +17,7 @@ fn probed(file: &str) -> Probed {
 #[test]
 fn a_service_that_is_down_does_not_disable_the_guard_for_the_others() {
     let broken = with_services().failing("service/u", "node3");
-    let stop = |probed: &Probed, host: &str| planner::guard::without(probed.seen(), &[host.into()]);
+    let stop = |probed: &Probed, host: &str| planner::guard::refuse_outage(probed.seen(), &[host.into()]);
     assert_eq!(
         stop(&broken, "node2").unwrap_err().to_string(),
         "stop-loses affected=service/t capabilities=control down=none"
@@ -53,7 +53,10 @@ fn an_endpoint_that_is_down_does_not_disable_the_guard_for_another() {
     let all = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
     let last = all.failing("vip", "node3").failing("gateway", "node2");
     assert!(last.guard("gateway", "node1").starts_with("guard-refused capability=ingress"));
-    assert_eq!(planner::guard::without(last.seen(), &["node1".into()]).unwrap_err().args["capabilities"], "ingress");
+    assert_eq!(
+        planner::guard::refuse_outage(last.seen(), &["node1".into()]).unwrap_err().args["capabilities"],
+        "ingress"
+    );
 }
 
 fn galera_size(mut probed: Probed, size: usize) -> Probed {
@@ -70,7 +73,7 @@ fn the_last_galera_member_serves_and_is_guarded() {
     let alone =
         galera_size(Probed::healthy(Preset::ThreeNode).failing("galera", "node2").failing("galera", "node3"), 1);
     assert!(alone.line().contains("database Degraded 0/1"), "{}", alone.line());
-    assert!(planner::guard::without(alone.seen(), &["node1".into()]).is_err());
+    assert!(planner::guard::refuse_outage(alone.seen(), &["node1".into()]).is_err());
 }
 
 #[test]
@@ -97,7 +100,7 @@ fn a_refusal_lists_everything_that_depends_on_the_lost_quorum() {
     let (host, expected) = (HostName::from("node1"), "service/web, coordination, database");
     for broken in [probed(&file).without("node3"), probed(&file).failing("etcd", "node3")] {
         let refusals = [
-            planner::guard::without(broken.seen(), std::slice::from_ref(&host)),
+            planner::guard::refuse_outage(broken.seen(), std::slice::from_ref(&host)),
             guard(broken.seen(), "etcd", &host),
             check_maintenance_reliance(&broken.cluster, &["node3".into()], "etcd", &host),
         ];

@@ -30,7 +30,7 @@ fn a_paused_database_needs_its_writer_but_no_agents() {
         assert!(line.contains("database Degraded 0/1 failover-paused host=node1"), "{line}");
         assert!(line.contains("coordination Healthy"), "{line}");
         assert_eq!(probed.guard(component, "node2"), "pause-refuses");
-        assert_eq!(planner::guard::without(probed.seen(), &["node3".into()]).unwrap_err().code, "pause-refuses");
+        assert_eq!(planner::guard::refuse_outage(probed.seen(), &["node3".into()]).unwrap_err().code, "pause-refuses");
 
         for (failed, state) in [("node1", State::Lost), ("node3", State::Degraded)] {
             assert_eq!(state_of(&paused(file).failing(component, failed).health(), "database").0, state, "{failed}");

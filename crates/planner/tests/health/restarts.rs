@@ -88,7 +88,7 @@ fn probing_only_the_relevant_hosts_gives_the_same_decision() {
                     reports.retain(|name, _| *name != absent_host.name && heard(name));
                     let seen =
                         ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
-                    (guard(seen, component.id(), host), doubts(seen, component.id(), host))
+                    (guard(seen, component.id(), host), inconclusive_probes(seen, component.id(), host))
                 };
                 let by_all = evaluate(&|_| true);
                 assert_eq!(
@@ -129,7 +129,10 @@ fn a_server_does_not_restart_during_a_restore() {
     galera.readings.insert(wire::backup::RESTORE_UNDER_WAY.to_owned(), "shop".to_owned());
     assert_eq!(probed.guard("galera", "node2"), "guard-restoring component=galera host=node2 what=shop");
     let seen = probed.seen();
-    assert_eq!(["node1", "node2"].map(|host| planner::guard::no_restore(seen, &[host.into()]).is_ok()), [true, false]);
+    assert_eq!(
+        ["node1", "node2"].map(|host| planner::guard::check_no_restore(seen, &[host.into()]).is_ok()),
+        [true, false]
+    );
     for (component, host) in [("galera", "node1"), ("etcd", "node2"), ("gateway", "node2")] {
         assert_eq!(probed.guard(component, host), "go on");
     }
@@ -152,7 +155,7 @@ fn no_restart_relies_on_a_host_in_maintenance() {
 fn one_missed_probe_does_not_prove_a_quorum_lost() {
     for component in ["etcd", "galera"] {
         let two = || Probed::healthy(Preset::ThreeNode).without("node3");
-        let doubted = |probed: &Probed| doubts(probed.seen(), component, &"node1".into()).is_some();
+        let doubted = |probed: &Probed| inconclusive_probes(probed.seen(), component, &"node1".into()).is_some();
         assert!(!doubted(&Probed::healthy(Preset::ThreeNode)) && !doubted(&two()));
         assert!(doubted(&two().failing(component, "node2")) && doubted(&two().without("node2")));
         // The probes of stopped members fail immediately.
@@ -174,7 +177,7 @@ fn a_full_etcd_leaves_a_replicated_database_without_failover() {
     let line = full.line();
     assert!(line.contains("database Degraded 0/1 no-failover") && line.contains("coordination Lost"), "{line}");
     assert_eq!(full.guard("replication", "node1"), "guard-no-failover capability=database");
-    assert!(planner::guard::without(full.seen(), &["node1".into()]).is_err());
+    assert!(planner::guard::refuse_outage(full.seen(), &["node1".into()]).is_err());
     assert_eq!(full.guard("etcd", "node1"), "go on");
     let copy = Probed { cluster: full.cluster.clone(), reports: full.reports.clone(), absent: BTreeMap::new() };
     assert!(copy.without("node3").guard("etcd", "node1").starts_with("guard-refused"));

@@ -35,7 +35,8 @@ fn a_stale_brick_cannot_substitute_for_another() {
         let health = probed.health();
         let storage = health.capabilities.iter().find(|c| c.capability.id() == "storage").unwrap();
         let restarts = ["storage1", "storage2"].map(|host| probed.guard("glusterfs", host) == "go on");
-        let stops = ["storage2", "gateway1"].map(|host| planner::guard::without(probed.seen(), &[host.into()]).is_ok());
+        let stops =
+            ["storage2", "gateway1"].map(|host| planner::guard::refuse_outage(probed.seen(), &[host.into()]).is_ok());
         (storage.state, storage.margin, restarts, stops)
     };
     assert_eq!(evaluate(probed(&[])), (State::Healthy, Some(1), [true, true], [true, true]));

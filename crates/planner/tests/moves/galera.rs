@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use failover::galera::{self, Act, Position, Report};
+use failover::galera::{self, Position, RecoveryAction, Report};
 use model::HostName;
 use wire::facts::GaleraPosition;
 
@@ -109,18 +109,18 @@ impl Database {
         for host in watching {
             let reports: BTreeMap<_, _> = watching.iter().map(|host| (host.to_string(), self.report(host))).collect();
             match galera::decide(host.as_str(), members, &reports, false) {
-                Act::Nothing | Act::Say(_) => {}
-                Act::Hold => {
+                RecoveryAction::Nothing | RecoveryAction::Report(_) => {}
+                RecoveryAction::Hold => {
                     self.stop(host, false);
                     let server = self.server(host);
                     (server.state, server.view) = (State::Held, None);
                 }
-                Act::Lead => {
+                RecoveryAction::Lead => {
                     self.server(host).flag = true;
                     self.start(host);
                 }
-                Act::Join => self.start(host),
-                Act::Rejoin => {
+                RecoveryAction::Join => self.start(host),
+                RecoveryAction::Rejoin => {
                     self.stop(host, false);
                     self.start(host);
                 }

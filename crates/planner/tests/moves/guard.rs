@@ -53,7 +53,7 @@ impl Site {
     fn probe(&self, host: &HostName, Probe { component, name, .. }: Probe) -> ProbeReport {
         let made = |key: &String| self.world.machines[host].made.contains_key(key);
         // Some probes belong to no component, and count in no rule.
-        let ok = components::of_leaf(&component).is_none_or(|of| match of.data_unit() {
+        let ok = components::by_leaf(&component).is_none_or(|of| match of.data_unit() {
             Some(UNIT) => self.world.answers(host).is_some(),
             Some(_) => self.database.serves(host),
             None => self.guard.units[&(of.id(), host.clone())].iter().all(made),

@@ -133,7 +133,7 @@ impl Site {
         let before = machine.made.get(&resource.key()).cloned();
         let change = |before| Change { aspect: "content".to_owned(), before, after: content(resource) };
         let changes: Vec<_> = before.map(change).into_iter().collect();
-        for touch in resource.touched_by(&changes).iter().filter(|touch| touch.effect == UnitEffect::Restart) {
+        for touch in resource.triggered_by(&changes).iter().filter(|touch| touch.effect == UnitEffect::Restart) {
             machine.restart_pending |= touch.unit == UNIT;
             if touch.unit == server::UNIT {
                 self.database.server(host).restart_pending = true;

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, HostName};
-use planner::leave::{Move, moves};
-use planner::moving::{between, first, last};
+use planner::leave::{RemovalAction, removal_actions};
+use planner::moving::{overlap_cluster, overlap_steps, redirect_steps};
 use planner::preflight::refusals;
 use planner::select::{Selection, select};
 use planner::steps::{Comparisons, plan};
@@ -79,7 +79,7 @@ impl Site {
             if refused.is_empty() {
                 let before = self.applied.replace((text.to_owned(), vec![])).filter(|(before, _)| before != text);
                 let before = before.map(|(before, _)| model::parse(&before).unwrap());
-                self.former = before.and_then(|before| between(&before, &cluster)).or(self.former.take());
+                self.former = before.and_then(|before| overlap_cluster(&before, &cluster)).or(self.former.take());
                 self.moment = 0;
                 self.fault = faults.get(round).copied();
                 self.run(&cluster, plan);
@@ -117,9 +117,9 @@ impl Site {
     /// A changing virtual IP first serves at both addresses, and then the names follow. `None` if the run ended early.
     fn run(&mut self, cluster: &Cluster, mut plan: Plan) -> Option<()> {
         if let Some(between) = self.former.clone().filter(|_| !self.at_once) {
-            let to_both = select(self.plan(cluster, &between).0, &first(&between));
+            let to_both = select(self.plan(cluster, &between).0, &overlap_steps(&between));
             self.execute(cluster, &to_both)?.then_some(())?;
-            let names = select(self.plan(cluster, cluster).0, &last(&between));
+            let names = select(self.plan(cluster, cluster).0, &redirect_steps(&between));
             self.execute(cluster, &names)?;
             plan = self.plan(cluster, cluster).0;
         }
@@ -211,19 +211,21 @@ impl Site {
     /// `None` if the removal was interrupted.
     fn remove_hosts(&mut self, cluster: &Cluster, leaving: &[&str]) -> Option<()> {
         for host in leaving.iter().map(|name| HostName::from(*name)) {
-            for step in moves(cluster, &host) {
+            for step in removal_actions(cluster, &host) {
                 self.inject_fault(cluster, &format!("{step:?} of {host}"))?;
                 match step {
-                    Move::RemoveMember { resources, .. } => {
+                    RemovalAction::RemoveMember { resources, .. } => {
                         resources.iter().try_for_each(|resource| self.effect(cluster, &host, resource)).ok()?;
                     }
-                    Move::HandOver if self.database.record.as_ref() == Some(&host) => {
+                    RemovalAction::HandOver if self.database.record.as_ref() == Some(&host) => {
                         let mut members = self.database.hosts_in(State::Member).into_iter();
                         self.database.record = Some(members.find(|other| !leaving.contains(&other.as_str()))?);
                     }
-                    Move::HandOver => {}
-                    Move::Withdraw if self.world.machines.get(&host).is_some_and(|machine| machine.off) => return None,
-                    Move::Withdraw => {
+                    RemovalAction::HandOver => {}
+                    RemovalAction::Withdraw if self.world.machines.get(&host).is_some_and(|machine| machine.off) => {
+                        return None;
+                    }
+                    RemovalAction::Withdraw => {
                         self.database.stop(&host, true);
                         self.database.servers.remove(&host);
                         self.world.machines.remove(&host);

@@ -45,6 +45,6 @@ fn managed_clocks_are_corrected_except_for_the_time_sources() {
         ["Error - preflight-sources-apart apart=28800000 clocks=node1 -28800000 ms"]
     );
     assert_eq!(found([-YEAR_MS, 0, 0])[1], "Error node1 preflight-clock-behind seconds=31536000");
-    let outvoted = |clocks| planner::preflight::outvoted(&cluster, &ahead(clocks)).len();
+    let outvoted = |clocks| planner::preflight::operator_clock_errors(&cluster, &ahead(clocks)).len();
     assert_eq!([outvoted([-YEAR_MS; 3]), outvoted([0, YEAR_MS, YEAR_MS])], [2, 0]);
 }

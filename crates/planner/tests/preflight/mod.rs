@@ -115,9 +115,9 @@ fn found(wrong: &dyn Fn(&mut FactsByHost)) -> Vec<String> {
 /// Makes the host's firewall block these ports for the addresses in `from`.
 fn refuse(facts: &mut FactsByHost, host: &str, ports: &[u16], from: &[&str]) {
     let from = from.iter().map(|a| a.parse().unwrap()).collect();
-    let refused = vec![wire::Opening::required(wire::Traffic::Tcp(ports.iter().copied().collect()), from)];
+    let refused = vec![wire::FirewallRule::required(wire::Traffic::Tcp(ports.iter().copied().collect()), from)];
     let lines = vec!["open it".to_owned()];
-    let refusal = wire::Refusal { by: "nftables".to_owned(), refused, lines, manageable: true };
+    let refusal = wire::BlockedTraffic { by: "nftables".to_owned(), refused, lines, manageable: true };
     at(facts, host).answers.insert("firewall".to_owned(), Fact::Firewall(Some(refusal)));
 }
 
@@ -291,11 +291,11 @@ fn each_thing_that_can_be_wrong() {
             "a firewall that also blocks a port of some network plugins",
             |f| {
                 let refused = vec![
-                    wire::Opening::required(wire::Traffic::Tcp([80].into()), [].into()),
-                    wire::Opening { what: wire::Traffic::Udp([8472].into()), from: [].into(), optional: true },
+                    wire::FirewallRule::required(wire::Traffic::Tcp([80].into()), [].into()),
+                    wire::FirewallRule { what: wire::Traffic::Udp([8472].into()), from: [].into(), optional: true },
                 ];
                 let lines = vec!["open it".to_owned()];
-                let refusal = wire::Refusal { by: "nftables".to_owned(), refused, lines, manageable: true };
+                let refusal = wire::BlockedTraffic { by: "nftables".to_owned(), refused, lines, manageable: true };
                 at(f, "node1").answers.insert("firewall".to_owned(), Fact::Firewall(Some(refusal)));
             },
             &["Warning node1 preflight-firewall-plugin by=nftables lines=open it traffic=8472/udp what=80, 8472/udp"],

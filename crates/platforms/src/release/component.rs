@@ -47,10 +47,10 @@ pub fn attach(mut resource: Resource, cluster: &Cluster, passwords: &BTreeMap<St
 
 impl Component for Release {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
-        if super::of(cluster).is_some() { cluster.masters() } else { vec![] }
+        if super::of(cluster).is_some() { cluster.control_plane_nodes() } else { vec![] }
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         helm_install(at.cluster).map(Resource::Release).into_iter().chain([password_file()]).collect()
     }
 

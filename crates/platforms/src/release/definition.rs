@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use helm::objects::{Object, container_images, qualified};
+use helm::objects::{Object, container_images, qualify_image_name};
 use model::{Cluster, Platform, Version};
 use secret::Secret;
 use serde_json::Value;
@@ -142,7 +142,7 @@ impl dyn Definition + '_ {
         let installed = objects.iter().filter(|object| object.is_installed()).map(|object| &object.value);
         let objects: Vec<_> = installed.chain(&release.objects).collect();
         let hidden = self.hidden_images(release, &objects);
-        container_images(objects).iter().chain(&hidden).map(|image| qualified(image)).collect()
+        container_images(objects).iter().chain(&hidden).map(|image| qualify_image_name(image)).collect()
     }
 
     /// Refuses a change of version that could damage the data.

@@ -81,7 +81,7 @@ fn scaled(number: &str, unit_ms: i64) -> Option<i64> {
 
 /// Completes an omitted date, time or seconds, so that the parser of `db restore --until` can validate the result.
 fn timestamp(text: &str, midnight: i64) -> Option<i64> {
-    let date_of = |at_ms: i64| backup::written(at_ms / SECOND).get(..10).map(str::to_owned);
+    let date_of = |at_ms: i64| backup::format_time(at_ms / SECOND).get(..10).map(str::to_owned);
     let (first, rest) = text.split_once([' ', 'T']).unwrap_or((text, ""));
     let (date, rest) = match first {
         "today" => (date_of(midnight)?, rest),

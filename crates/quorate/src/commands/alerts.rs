@@ -6,7 +6,7 @@ use messages::Texts;
 use model::Cluster;
 use ops::Failure;
 use serde_json::json;
-use survival::alerts::{Alert, Level, ReadingAlert, alerts, of_cluster, reading_alerts};
+use survival::alerts::{Alert, Level, ReadingAlert, alerts, reading_alerts, restrict_to_cluster};
 
 use crate::args::AlertsArgs;
 use crate::{render, terminal};
@@ -31,7 +31,7 @@ fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
         Level::Lost => "critical",
     };
     json!({
-        "alert": alert.name(), "expr": of_cluster(&alert.expression(), cluster), "for": format!("{}s", alert.hold_s),
+        "alert": alert.name(), "expr": restrict_to_cluster(&alert.expression(), cluster), "for": format!("{}s", alert.hold_s),
         "labels": { "cluster": cluster, "severity": severity },
         "annotations": { "summary": texts.note(&alert.note()), "runbook": runbook(&alert.name()) },
     })
@@ -40,7 +40,7 @@ fn rule(alert: &Alert, cluster: &str, texts: &Texts) -> serde_json::Value {
 fn watch(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Value {
     let watch = &alert.watch;
     json!({
-        "alert": alert.name(), "expr": of_cluster(&alert.expression(), cluster), "for": format!("{}s", watch.hold_s),
+        "alert": alert.name(), "expr": restrict_to_cluster(&alert.expression(), cluster), "for": format!("{}s", watch.hold_s),
         "labels": { "cluster": cluster, "severity": if watch.critical { "critical" } else { "warning" } },
         "annotations": { "summary": texts.plain(&format!("watch-{}", alert.id())), "runbook": runbook(&alert.name()) },
     })

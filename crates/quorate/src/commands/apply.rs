@@ -12,7 +12,7 @@ use ops::run::RunOptions;
 use ops::run::{HoldAt, HoldPoint};
 use ops::{ClusterFile, Failure, files};
 use wire::code;
-use wire::message::Hold;
+use wire::message::Breakpoint;
 
 use crate::args::ApplyArgs;
 use crate::terminal::{self, View};
@@ -83,8 +83,8 @@ pub(super) fn hold(text: &str) -> Result<HoldAt, Failure> {
     let (step, point) = text.rsplit_once(':').unwrap_or((text, ""));
     let point = match point {
         "operator" => HoldPoint::Operator,
-        "before-action" => HoldPoint::Helper(Hold::BeforeAction),
-        "before-result" => HoldPoint::Helper(Hold::BeforeResult),
+        "before-action" => HoldPoint::Helper(Breakpoint::BeforeAction),
+        "before-result" => HoldPoint::Helper(Breakpoint::BeforeResult),
         _ => return Err(Failure::input(format!("`{text}` is not STEP:POINT"))),
     };
     Ok(HoldAt { step: step.to_owned(), point })

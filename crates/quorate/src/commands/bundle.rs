@@ -142,12 +142,12 @@ fn create(
     if is_new && former.is_some() {
         return Err(Failure::input(Note::new(code::BUNDLE_FORMER_SIGNER)));
     }
-    let key = Key::at(key_file).map_err(|error| Failure::failed(error.note()))?;
+    let key = Key::load_or_create(key_file).map_err(|error| Failure::failed(error.note()))?;
     if is_new {
         render::warning(&Note::new("bundle-new-key").with("path", key_file.display()), texts);
     }
     if let Some(file) = &file {
-        bundle_input::settle_signer(file, &signer::of(key.pair()), key_file, texts)?;
+        bundle_input::resolve_signer(file, &signer::signer_string(key.pair()), key_file, texts)?;
     }
     let named = |variable| std::env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
     let config = named("XDG_CONFIG_HOME").unwrap_or_else(|| home.join(".config"));
@@ -169,12 +169,12 @@ fn create(
         helm_repositories: &named("HELM_REPOSITORY_CONFIG").unwrap_or_else(|| helm.join("repositories.yaml")),
         output,
         part_size,
-        former,
+        previous: former,
         key: &key,
         key_file,
         now_s: render::now_s(),
-        begins: &|what| eprintln!("{DIM}{what}{DIM:#}"),
-        warns: &|note| render::warning(&note, texts),
+        on_item: &|what| eprintln!("{DIM}{what}{DIM:#}"),
+        on_warning: &|note| render::warning(&note, texts),
     };
     let is_trusted = order.cluster.is_some_and(|cluster| cluster.bootstrap.is_some());
     builder::bundles::create(&order).map(|made| (made, is_trusted)).map_err(|mut notes| {

@@ -34,7 +34,7 @@ pub fn read(path: &Path, texts: &Texts) -> Result<(Recipe, Option<ClusterFile>),
         return Err(missing.failure());
     }
     let mut recipe = written.unwrap_or_else(|| Recipe::named_after(&file.cluster));
-    let absolute = std::path::absolute(&path).map_err(bundle::unreadable(&path))?;
+    let absolute = std::path::absolute(&path).map_err(bundle::read_error(&path))?;
     recipe.add_cluster(&file.cluster, absolute.parent().unwrap_or(&absolute));
     if recipe.engines.is_empty() && file.cluster.engines.is_none() {
         render::warning(&Note::new("bundle-without-engines").with("path", path.display()), texts);
@@ -53,7 +53,7 @@ fn recipe(path: &Path, text: String, texts: &Texts) -> Result<Recipe, Failure> {
 }
 
 /// Writes the key's signer to a file that has none yet, and refuses a file that trusts another key.
-pub fn settle_signer(file: &ClusterFile, signer: &str, key_file: &Path, texts: &Texts) -> Result<(), Failure> {
+pub fn resolve_signer(file: &ClusterFile, signer: &str, key_file: &Path, texts: &Texts) -> Result<(), Failure> {
     let Some(pair) = file.cluster.bootstrap.as_ref().filter(|pair| pair.signer != signer) else { return Ok(()) };
     let note = |code| Note::new(code).with("path", file.path.display());
     if !pair.lacks_signer() {

@@ -42,8 +42,9 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let absent = missing_values.map(|missing| missing.notes(&wire::Note::new("source-missing-here")));
     foreseen.extend(absent.iter().flatten().chain(&of_release).map(|note| texts.note(note)));
     let files = engines::files(source.as_ref()).iter();
-    let left_out =
-        files.map(|it| components::installed::left_out(&file.cluster, &it.image)).find(|names| !names.is_empty());
+    let left_out = files
+        .map(|it| components::installed::missing_from_image(&file.cluster, &it.image))
+        .find(|names| !names.is_empty());
     foreseen.extend(left_out.map(|names| texts.get("engines-left-out", &[("packages", names.join(", "))])));
     if args.json {
         let mut right = serde_json::json!({ "cluster": file.cluster.name, "hosts": file.cluster.hosts.len() });
@@ -97,7 +98,7 @@ fn local_findings(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool,
     let refused =
         !reasons.is_empty() || conflicts.iter().any(|(severity, ..)| *severity == components::Severity::Error);
     let refusals = reasons.into_iter().map(|why| texts.get("apply-would-refuse", &[("why", why)]));
-    let warnings = report::warnings::of_components(cluster, texts);
+    let warnings = report::warnings::component_warnings(cluster, texts);
     let notes = of_clients.iter().chain(&files.unreadable).map(|note| texts.note(note));
     (refused, refusals.chain(warnings).chain(notes).collect())
 }

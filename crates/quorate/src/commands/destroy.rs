@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use ops::Failure;
-use ops::destroy::Withdrawn;
+use ops::destroy::UninstallResults;
 use wire::Note;
 
 use crate::args::{CleanArgs, DestroyArgs};
@@ -29,7 +29,7 @@ fn kept_lines(kept: &[String], texts: &Texts) -> Vec<String> {
 }
 
 /// Prints each host's result, or with `json` only the errors. Returns whether all hosts succeeded.
-fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
+fn show(withdrawn: &UninstallResults, json: bool, texts: &Texts) -> bool {
     for (host, outcome) in withdrawn {
         match outcome {
             Ok((removed, kept)) if !json => {

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use messages::Texts;
-use ops::drill::{DrillOptions, Drilled, Trials};
+use ops::drill::{DrillOptions, DrillOutcome, Trials};
 use ops::{Failure, files};
 
 use crate::args::DrillArgs;
@@ -23,7 +23,7 @@ pub async fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         hold_s: args.hold,
         interval: Duration::from_millis(args.interval),
     };
-    let Drilled { report, directory } = ops::drill::drill(&session, &file, options).await?;
+    let DrillOutcome { report, directory } = ops::drill::drill(&session, &file, options).await?;
     let html = args.html.clone().unwrap_or_else(|| directory.join("report.html"));
     files::write_html(&html, &report::drill::page(&report, texts))?;
     if args.json {

@@ -10,7 +10,7 @@ use crate::args::StatusArgs;
 use crate::terminal::{self, View};
 use crate::{exit, output, render};
 
-const PAUSE: Duration = Duration::from_secs(2);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(2);
 
 pub async fn run(args: &StatusArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     loop {
@@ -29,6 +29,6 @@ pub async fn run(args: &StatusArgs, texts: &Texts) -> Result<ExitCode, Failure> 
         if !args.watch || output::closed() {
             return Ok(exit::of_state(health.state));
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(REFRESH_INTERVAL).await;
     }
 }

@@ -148,7 +148,7 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
             log();
             web_console::cluster::run(&config).map(|()| ExitCode::SUCCESS)
         }
-        HostCommand::Verdict { name } => Ok(agent::ask(&name)),
+        HostCommand::Verdict { name } => Ok(agent::query_verdict(&name)),
         HostCommand::RecordExec { operator, program } => record_exec(operator, program),
     }
 }

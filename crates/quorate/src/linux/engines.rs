@@ -22,7 +22,7 @@ pub fn build_engines(args: &EnginesBuildArgs, texts: &Texts) -> Result<(), Failu
     let failed = |e: engine_image::Error| Failure::failed(e.note());
     let key_file = key.clone().unwrap_or_else(|| ops::Settings::from_environment().state_directory.join("engines.key"));
     let is_new = !key_file.exists();
-    let key = Key::at(&key_file).map_err(failed)?;
+    let key = Key::load_or_create(&key_file).map_err(failed)?;
     if is_new {
         render::warning(&Note::new("engines-new-key").with("path", key_file.display()), texts);
     }

@@ -52,7 +52,7 @@ pub fn run_service_hook(hook: &ServiceHook) -> Result<ExitCode, Failure> {
         ServiceHook::Started { name } => hooks::started(name),
         ServiceHook::Stopping { name, seconds, ports } => hooks::stopping(name, ports, Duration::from_secs(*seconds)),
         ServiceHook::Keep { name, server, seconds, vip } => {
-            keeper::keep(name, server, Duration::from_secs(*seconds), *vip)
+            keeper::run_controller(name, server, Duration::from_secs(*seconds), *vip)
         }
         ServiceHook::KeeperStarted { name } => state::started(name),
         ServiceHook::KeeperStopping { name } => state::stopping(name),
@@ -124,9 +124,9 @@ pub fn run_storage_hook(hook: &StorageHook) -> Result<(), Failure> {
         StorageHook::RefillBrick => refill::request().map_err(failed)?,
         StorageHook::VerifyBrick => scrub::verify().map_err(failed)?,
         StorageHook::KeepCopy { path } => scrub::keep_copy(path).map_err(failed)?,
-        StorageHook::MountStarting { path } => client::starting(path).map_err(failed)?,
-        StorageHook::MountStarted => client::started(),
-        StorageHook::MountReloading { client } => names::changed(*client).map_err(failed)?,
+        StorageHook::MountStarting { path } => client::prepare_mount(path).map_err(failed)?,
+        StorageHook::MountStarted => client::await_mount(),
+        StorageHook::MountReloading { client } => names::disconnect_replaced_bricks(*client).map_err(failed)?,
         StorageHook::MountStopped => mount_point::unmount(),
         StorageHook::Examine { examination } => println!("{}", nfs::examine::answer(examination).map_err(failed)?),
         StorageHook::KeepExport { path } => nfs::mount::maintain(path).map_err(failed)?,

@@ -28,7 +28,7 @@ use crate::terminal;
 /// Answers `quorate verdict NAME` without the argument parser; `None` for any other command line.
 pub fn answer_verdict(words: &[OsString]) -> Option<ExitCode> {
     let [_, verdict, name] = words else { return None };
-    (verdict == "verdict").then(|| agent::ask(&name.to_string_lossy()))
+    (verdict == "verdict").then(|| agent::query_verdict(&name.to_string_lossy()))
 }
 
 /// The same for `quorate helper`, which every command starts on every host.

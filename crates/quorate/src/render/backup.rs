@@ -121,7 +121,7 @@ pub fn list(backups: &[ListedBackup], binlogs: &[BinlogSpan], now_s: i64, texts:
             }
         }
     }
-    for (from_s, to_s) in backup::holes(backups) {
+    for (from_s, to_s) in backup::unrecoverable_periods(backups) {
         let arguments = [("from", time(from_s)), ("to", time(to_s))];
         println!("{WARN}{}{WARN:#}", texts.get("backup-hole", &arguments));
     }

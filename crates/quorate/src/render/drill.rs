@@ -4,7 +4,7 @@ use drill::conduct::ProgressEvent;
 use drill::{NotTested, Outcome, Prediction, Report};
 use messages::Texts;
 use report::drill::summary::{self, predicted_outages};
-use report::drill::trial::{describe_prediction, observed, of_capability};
+use report::drill::trial::{describe_observation, describe_prediction, predicted_and_observed};
 use report::{numbers, words};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table, with_symbol};
@@ -39,9 +39,9 @@ pub fn report(report: &Report, texts: &Texts) {
     for trial in &report.trials {
         let mut row = vec![trial.prediction.trial.name.clone()];
         for capability in &asked {
-            let (promise, seen) = of_capability(trial, *capability);
+            let (promise, seen) = predicted_and_observed(trial, *capability);
             let gap = seen.and_then(|s| s.gap_ms).map(|ms| format!(" ({})", numbers::milliseconds(ms)));
-            let seen = seen.map_or_else(|| "-".to_owned(), |s| observed(s.observed, texts));
+            let seen = seen.map_or_else(|| "-".to_owned(), |s| describe_observation(s.observed, texts));
             row.push(format!("{} / {seen}{}", describe_prediction(promise, texts), gap.unwrap_or_default()));
         }
         let whole = trial.observation.as_ref().and_then(|o| o.whole_after_ms);

@@ -9,7 +9,7 @@ use annotate_snippets::renderer::DecorStyle;
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use messages::Texts;
 use model::{Cluster, Problem, Problems, Span};
-use report::warnings::{FEW, listed};
+use report::warnings::{MAX_PER_KIND, listed};
 
 use super::WARN;
 
@@ -129,7 +129,7 @@ fn by_kind(problems: &[Problem]) -> Vec<(Vec<&Problem>, Vec<&Problem>)> {
             kinds.push(Default::default());
         }
         let (first, further) = &mut kinds[place];
-        if first.len() < FEW { first.push(problem) } else { further.push(problem) }
+        if first.len() < MAX_PER_KIND { first.push(problem) } else { further.push(problem) }
     }
     kinds
 }
@@ -143,7 +143,7 @@ fn lines(problems: &[&Problem]) -> String {
 /// The warnings about a valid file, including those that depend on this machine.
 pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     let missing_key = missing_public_key(cluster).map(|path| texts.get("key-public-missing", &[("path", path)]));
-    report::warnings::of_file(cluster, texts).into_iter().chain(missing_key).collect()
+    report::warnings::file_warnings(cluster, texts).into_iter().chain(missing_key).collect()
 }
 
 /// A public key selects a key in ssh-agent. If the file does not exist, the private key was probably meant.

@@ -20,7 +20,7 @@ use super::{BAD, BOLD, DIM, GOOD, WARN, warning};
 const BATCH: usize = 1000;
 
 pub fn unreachable<T>(report: &Report<T>, texts: &Texts) {
-    report.unreachable.iter().for_each(|(host, error)| warning(&ops::history::unread(host, error), texts));
+    report.unreachable.iter().for_each(|(host, error)| warning(&ops::history::unreachable_warning(host, error), texts));
 }
 
 pub struct Printer<'a> {

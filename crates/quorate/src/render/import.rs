@@ -11,18 +11,18 @@ use wire::transfer::size;
 use super::{BAD, BOLD, DIM, GOOD, WARN};
 
 /// Notes contain names and errors from the source.
-fn safe(note: &Note, texts: &Texts) -> Vec<String> {
+fn sanitize(note: &Note, texts: &Texts) -> Vec<String> {
     let text = texts.note(note);
     let lines = text.lines().map(str::to_owned).chain(super::commands(note));
     lines.map(|line| printable(&line).into_owned()).collect()
 }
 
 fn print(note: &Note, texts: &Texts) {
-    safe(note, texts).iter().for_each(|line| println!("{line}"));
+    sanitize(note, texts).iter().for_each(|line| println!("{line}"));
 }
 
 fn marked(style: Style, mark: char, note: &Note, texts: &Texts) -> String {
-    format!("{style}{mark}{style:#} {}", safe(note, texts).join("\n  "))
+    format!("{style}{mark}{style:#} {}", sanitize(note, texts).join("\n  "))
 }
 
 fn schemas(names: &[String]) -> Note {
@@ -39,7 +39,7 @@ pub fn check(ImportCheck { source, check }: &ImportCheck, texts: &Texts) -> Vec<
         Some(version) => Note::new("import-source-version").with("version", version),
         None => Note::new("import-source"),
     };
-    let mut lines = vec![format!("{BOLD}{}{BOLD:#}", safe(&title.with("source", source), texts).join(" "))];
+    let mut lines = vec![format!("{BOLD}{}{BOLD:#}", sanitize(&title.with("source", source), texts).join(" "))];
     let contents = Note::new("import-contents").with("tables", check.tables).with("size", size(check.bytes));
     let mut facts =
         vec![schemas(&check.schemas), contents.with("objects", check.objects).with("accounts", check.accounts)];
@@ -48,7 +48,7 @@ pub fn check(ImportCheck { source, check }: &ImportCheck, texts: &Texts) -> Vec<
         facts.extend(deferred_tables(&check.deferred).filter(|_| check.follows));
         facts.extend(pause(check.downtime_seconds));
     }
-    lines.extend(facts.iter().flat_map(|note| safe(note, texts)));
+    lines.extend(facts.iter().flat_map(|note| sanitize(note, texts)));
     for (severity, heading, style, mark) in [
         (Severity::Conversion, "import-heading-conversions", DIM, '-'),
         (Severity::Warning, "import-heading-warnings", WARN, '!'),
@@ -93,7 +93,7 @@ pub fn status(status: Option<&Status>, texts: &Texts) {
     last_error(status, texts);
     if status.phase == Phase::Done {
         outcome(status, texts);
-        way_back(status, texts);
+        rollback_advice(status, texts);
     } else if !status.phase.is_finished() && (status.has_failed || !ops::import::is_worker_alive(status)) {
         print(&ops::import::resumption(status), texts);
     }
@@ -129,7 +129,7 @@ pub fn imported(Imported { status, endpoint, has_backups }: &Imported, texts: &T
     if *has_backups {
         println!("{}", texts.plain("import-next-backup"));
     }
-    way_back(status, texts);
+    rollback_advice(status, texts);
 }
 
 fn last_error(status: &Status, texts: &Texts) {
@@ -152,7 +152,7 @@ fn remarks(outcome: &Outcome, texts: &Texts) {
     outcome.notes.iter().for_each(|note| println!("{}", marked(WARN, '!', note, texts)));
 }
 
-fn way_back(status: &Status, texts: &Texts) {
+fn rollback_advice(status: &Status, texts: &Texts) {
     if let Some(sql) = &status.outcome.resume_source {
         println!();
         print(&Note::new("import-way-back").with("source", &status.source).with("lines", sql), texts);

@@ -6,7 +6,7 @@ use std::fmt::Write;
 use messages::Texts;
 use model::HostName;
 use planner::{ChangeKind, Plan, PlannedChange};
-use report::plan::{self as words, drifted};
+use report::plan::{self as words, reverts_drift};
 use similar::{ChangeTag, TextDiff};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, pager, table, with_symbol};
@@ -88,7 +88,8 @@ fn summary(plan: &Plan, texts: &Texts) -> String {
     out.push_str(&numbering_hint(plan, texts));
     out.push('\n');
 
-    let drifted = plan.steps.iter().flat_map(|s| s.changes.iter().map(move |c| (s, c))).filter(|(_, c)| drifted(c));
+    let drifted =
+        plan.steps.iter().flat_map(|s| s.changes.iter().map(move |c| (s, c))).filter(|(_, c)| reverts_drift(c));
     for (step, change) in drifted {
         let _ = writeln!(out, "{WARN}!{WARN:#} {}: {} ({})", step.host, change.key, texts.plain("change-drift"));
     }
@@ -150,7 +151,7 @@ fn show_change(out: &mut String, change: &PlannedChange, texts: &Texts) -> std::
         ChangeKind::Remove => (BAD, '-'),
     };
     let drift =
-        if drifted(change) { format!("  {WARN}{}{WARN:#}", texts.plain("change-drift")) } else { String::new() };
+        if reverts_drift(change) { format!("  {WARN}{}{WARN:#}", texts.plain("change-drift")) } else { String::new() };
     writeln!(out, "      {style}{sign}{style:#} {} {DIM}({}){DIM:#}{drift}", change.key, words::verb(change, texts))?;
     for aspect in &change.changes {
         if words::is_content(aspect) {

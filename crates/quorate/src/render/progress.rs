@@ -89,7 +89,7 @@ impl Progress {
     /// Announces what happens after Ctrl-C.
     pub fn stopping(&self, texts: &Texts) {
         let steps = self.active.len().to_string();
-        self.say(&texts.get("apply-stopping", &[("steps", steps)]));
+        self.print_line(&texts.get("apply-stopping", &[("steps", steps)]));
     }
 
     pub fn suspend(&self, print: impl FnOnce()) {
@@ -109,7 +109,7 @@ impl Progress {
             return;
         }
         if wait.timer.is_due() {
-            counts.iter().for_each(|line| self.say(&format!("… {line}")));
+            counts.iter().for_each(|line| self.print_line(&format!("… {line}")));
         }
         wait.lines.resize_with(counts.len(), || spinner(&self.bars));
         wait.lines.iter().zip(counts).for_each(|(line, count)| line.set_message(count));
@@ -120,14 +120,14 @@ impl Progress {
         match event {
             Event::Started { step } => self.line(step, step.clone()),
             Event::Resumed { entry } => {
-                self.say(
+                self.print_line(
                     &texts.get("apply-resumed", &[("step", entry.step.clone()), ("at", super::clock(entry.at_ms))]),
                 );
             }
-            Event::Noted { note } => self.say(&texts.note(note)),
+            Event::Noted { note } => self.print_line(&texts.note(note)),
             Event::Waiting { step, note } => {
-                let words = texts.get("step-waits", &[("step", step.clone()), ("what", texts.briefly(note))]);
-                if self.terminal { self.line(step, words) } else { self.say(&format!("… {words}")) }
+                let words = texts.get("step-waits", &[("step", step.clone()), ("what", texts.first_clause(note))]);
+                if self.terminal { self.line(step, words) } else { self.print_line(&format!("… {words}")) }
             }
             Event::Transfers { step, notes } => {
                 self.show_transfers(step.clone(), notes.iter().map(|note| texts.note(note)).collect());
@@ -161,11 +161,11 @@ impl Progress {
             StepOutcome::Blocked(_) | StepOutcome::Skipped { .. } => return,
         };
         if self.said.insert(line.clone()) {
-            self.say(&line);
+            self.print_line(&line);
         }
     }
 
-    fn say(&self, line: &str) {
+    fn print_line(&self, line: &str) {
         if !self.shown {
             return;
         }

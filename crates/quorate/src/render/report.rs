@@ -29,7 +29,7 @@ pub fn outputs_are_merged() -> bool {
 }
 
 /// The lines about unfinished steps.
-pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, failures_shown: bool, texts: &Texts) -> Vec<String> {
+pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, failures_shown: bool, texts: &Texts) -> Vec<String> {
     let mut lines = Vec::new();
     for line in run::incomplete_steps(outcomes, texts) {
         match line.tone {
@@ -49,7 +49,7 @@ pub fn show(report: &Report, already_shown: &AlreadyShown, texts: &Texts) {
     for (host, note) in report.absent.iter().filter(|(host, _)| !already_shown.absent.contains(host)) {
         println!("{}", with_symbol(&run::skipped_host(host, note, texts)));
     }
-    for line in undone(&report.outcomes, already_shown.failures, texts) {
+    for line in incomplete_steps(&report.outcomes, already_shown.failures, texts) {
         println!("{line}");
     }
     status::brief(&report.health, &run::explained(report, &already_shown.follow), texts);
@@ -70,7 +70,7 @@ mod tests {
 
     fn lines(outcomes: &[(&str, StepOutcome)], already_shown: bool) -> Vec<String> {
         let outcomes = outcomes.iter().map(|(s, o)| ((*s).to_owned(), o.clone())).collect();
-        let lines = undone(&outcomes, already_shown, &Texts::choose(Some("en")));
+        let lines = incomplete_steps(&outcomes, already_shown, &Texts::choose(Some("en")));
         lines.iter().map(|l| anstream::adapter::strip_str(l).to_string()).collect()
     }
 

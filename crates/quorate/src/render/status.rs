@@ -26,7 +26,7 @@ fn word(state: State, texts: &Texts) -> String {
 }
 
 /// Like `word`, but "unknown" instead of "down" if no host could be queried.
-fn known(state: State, health: &Health, texts: &Texts) -> String {
+fn is_known(state: State, health: &Health, texts: &Texts) -> String {
     if state == State::Lost && is_unknown(health) { texts.plain("state-unknown") } else { word(state, texts) }
 }
 
@@ -64,7 +64,7 @@ fn capabilities(health: &Health, texts: &Texts) {
         let name = texts.subject(&components::Subject { capability: c.capability, service: c.service.clone() }.id());
         rows.push((
             Some(c.state),
-            vec![name, known(c.state, health, texts), margin, notes.join(&texts.plain("page-semicolon"))],
+            vec![name, is_known(c.state, health, texts), margin, notes.join(&texts.plain("page-semicolon"))],
         ));
     }
     print(rows);
@@ -167,7 +167,7 @@ pub struct Detail {
 /// Like [`show`], with more detail.
 pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, texts: &Texts) {
     let s = style(health.state);
-    println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, known(health.state, health, texts));
+    println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, is_known(health.state, health, texts));
     for note in &health.owed {
         println!("{WARN}!{WARN:#} {}", texts.note(note));
     }
@@ -332,8 +332,8 @@ mod tests {
     #[test]
     fn each_active_role_has_its_own_label() {
         let texts = Texts::choose(Some("en"));
-        let said =
-            ["vip-my-api", &wire::singleton::lead("my-store"), "etcd", "writer"].map(|choice| texts.role(choice));
+        let said = ["vip-my-api", &wire::singleton::leader_role("my-store"), "etcd", "writer"]
+            .map(|choice| texts.role(choice));
         assert_eq!(said, ["address of my-api", "service my-store", "etcd", "database writes"]);
     }
 }

@@ -199,6 +199,6 @@ fn show_push(bar: &ProgressBar, timer: &mut LineTimer, step: Step<'_>, texts: &T
                 eprintln!("… {}", texts.get("push-progress", &[("amount", texts.note(&amount))]));
             }
         }
-        Step::Flipped => {}
+        Step::Activated => {}
     }
 }

@@ -68,7 +68,7 @@ fn a_new_component_needs_only_its_definition_and_registration() {
     assert_eq!(components::service_clash(&clashing).unwrap().1.code, "service-clash");
 
     // The hosts' firewalls, and the agent with its metrics.
-    assert!(components::openings(&cluster, &cluster.hosts[0]).iter().any(|o| format!("{o:?}").contains("6379")));
+    assert!(components::firewall_rules(&cluster, &cluster.hosts[0]).iter().any(|o| format!("{o:?}").contains("6379")));
     let agent = wanted.values().next().unwrap().iter().find(|r| r.key() == "file:/etc/quorate/agent.json").unwrap();
     let wire::Resource::File { content, .. } = agent else { panic!("{agent:?}") };
     assert!(content.contains("redis-cli") && content.contains("quorate_cache_items"), "{content}");

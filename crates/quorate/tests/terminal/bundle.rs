@@ -241,7 +241,7 @@ fn a_file_or_chart_needs_no_keys() {
 fn a_chart_comes_from_a_registry() {
     let place = stocked();
     let (packed, blobs) = (fs::read(place.path().join("web.tgz")).unwrap(), place.path().join("image/blobs/sha256"));
-    let digest = net::hash::of(&packed);
+    let digest = net::hash::digest_bytes(&packed);
     fs::write(blobs.join(digest.hex()), &packed).unwrap();
     let kind = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
     let layer = serde_json::json!({ "mediaType": kind, "digest": digest, "size": packed.len() });

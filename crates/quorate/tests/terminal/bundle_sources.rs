@@ -225,8 +225,11 @@ fn each_hop_of_a_download_selects_its_own_proxy() {
         },
         |_| ok("content"),
     );
-    let recipe =
-        format!("files: [{{ from: 'http://{}/file', sha256: {} }}]", origin.address, hash::of(b"content").hex());
+    let recipe = format!(
+        "files: [{{ from: 'http://{}/file', sha256: {} }}]",
+        origin.address,
+        hash::digest_bytes(b"content").hex()
+    );
     let (http, all) = (format!("http://me:hunter%2F2@{}", proxy.address), format!("socks5://{}", socks.address));
     let counts = || [&origin, &storage, &proxy, &socks].map(|server| server.count("GET"));
     create(&place, 0, &recipe, &[("http_proxy", &http), ("all_proxy", &all), ("no_proxy", &origin.address)]);

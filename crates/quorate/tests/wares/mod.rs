@@ -31,12 +31,13 @@ pub fn image(directory: &Path, content: &[u8]) {
     let blobs = directory.join("blobs/sha256");
     fs::create_dir_all(&blobs).unwrap();
     let blob = |kind: &str, bytes: &[u8]| {
-        fs::write(blobs.join(hash::of(bytes).hex()), bytes).unwrap();
-        json!({ "mediaType": format!("application/vnd.oci.image.{kind}"), "digest": hash::of(bytes), "size": bytes.len() })
+        fs::write(blobs.join(hash::digest_bytes(bytes).hex()), bytes).unwrap();
+        json!({ "mediaType": format!("application/vnd.oci.image.{kind}"), "digest": hash::digest_bytes(bytes), "size": bytes.len() })
     };
     let text = |kind, value: Value| blob(kind, value.to_string().as_bytes());
     fs::write(directory.join("content"), content).unwrap();
-    let (plain, architecture) = (hash::of(&packed(directory, "content", "-c")), wire::Architecture::NATIVE.debian());
+    let (plain, architecture) =
+        (hash::digest_bytes(&packed(directory, "content", "-c")), wire::Architecture::NATIVE.debian());
     let layer = blob("layer.v1.tar+gzip", &packed(directory, "content", "-cz"));
     fs::remove_file(directory.join("content")).unwrap();
     let config =

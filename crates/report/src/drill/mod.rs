@@ -143,8 +143,8 @@ fn settings(report: &Report, texts: &Texts) -> Markup {
     let facts = [
         ("page-setting-rounds", s.rounds.to_string()),
         ("page-setting-hold", numbers::milliseconds(s.hold_ms as f64)),
-        ("page-setting-judged", numbers::milliseconds(s.judged_ms as f64)),
-        ("page-setting-patience", numbers::milliseconds(s.patience_ms as f64)),
+        ("page-setting-judged", numbers::milliseconds(s.window_ms as f64)),
+        ("page-setting-patience", numbers::milliseconds(s.recovery_timeout_ms as f64)),
         ("page-setting-undo", numbers::milliseconds(s.undo_after_ms as f64)),
         ("page-setting-program", report.program.clone()),
         ("page-setting-started", report.started.clone()),

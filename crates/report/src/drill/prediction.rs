@@ -14,7 +14,7 @@ pub fn describe_prediction(promise: Option<Option<bool>>, texts: &Texts) -> Stri
     })
 }
 
-pub fn observed(how: Observed, texts: &Texts) -> String {
+pub fn describe_observation(how: Observed, texts: &Texts) -> String {
     texts.plain(match how {
         Observed::Served => "page-observed-served",
         Observed::Lost => "page-observed-lost",
@@ -24,11 +24,11 @@ pub fn observed(how: Observed, texts: &Texts) -> String {
 }
 
 /// The prediction and the observation for one capability.
-pub fn of_capability(
+pub fn predicted_and_observed(
     trial: &TrialReport,
     capability: Capability,
 ) -> (Option<Option<bool>>, Option<&CapabilityObservation>) {
-    let promise = trial.promised(capability);
+    let promise = trial.expected_to_serve(capability);
     let seen = trial.observation.as_ref().and_then(|o| o.capabilities.iter().find(|c| c.capability == capability));
     (promise, seen)
 }

@@ -1,6 +1,6 @@
 //! The plain-text summary of a drill.
 
-use components::Held;
+use components::AffectedAddress;
 use drill::conduct::ProgressEvent;
 use drill::{Expected, Outcome, Prediction, Reads, Report};
 use messages::Texts;
@@ -23,7 +23,7 @@ pub fn predicted_outages(prediction: &Prediction, texts: &Texts) -> String {
     }
     for promise in &prediction.capabilities {
         let Expected::LostIfHeld(held) = &promise.expected else { continue };
-        for Held { address, by } in held {
+        for AffectedAddress { address, by } in held {
             let arguments = [
                 ("capability", words::capability(texts, promise.capability)),
                 ("address", address.to_string()),

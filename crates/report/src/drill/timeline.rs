@@ -5,7 +5,7 @@ use drill::{Span, Timeline, TrialReport};
 use maud::{Markup, PreEscaped, html};
 use messages::Texts;
 
-use super::prediction::{describe_prediction, observed, of_capability};
+use super::prediction::{describe_observation, describe_prediction, predicted_and_observed};
 use crate::svg::{self, at, fit, path, text, width};
 use crate::{numbers, words};
 
@@ -70,10 +70,12 @@ fn axis(timeline: &Timeline, high: f64, out: &mut String) {
 
 fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64, texts: &Texts) -> Markup {
     let timeline = &trial.timeline;
-    let (promise, seen) = of_capability(trial, capability);
+    let (promise, seen) = predicted_and_observed(trial, capability);
     let name = fit(&words::capability(texts, capability), LEFT_MARGIN - 14.0, 13.0);
     let description = match seen {
-        Some(seen) => format!("{} → {}", describe_prediction(promise, texts), observed(seen.observed, texts)),
+        Some(seen) => {
+            format!("{} → {}", describe_prediction(promise, texts), describe_observation(seen.observed, texts))
+        }
         None => describe_prediction(promise, texts),
     };
     let middle = y + LANE_HEIGHT / 2.0;
@@ -154,11 +156,11 @@ fn marks(timeline: &Timeline, high: f64, texts: &Texts, out: &mut String) {
 }
 
 fn describe_lane(trial: &TrialReport, capability: Capability, spans: &[Span], texts: &Texts) -> String {
-    let (promise, seen) = of_capability(trial, capability);
+    let (promise, seen) = predicted_and_observed(trial, capability);
     let arguments = [
         ("capability", words::capability(texts, capability)),
         ("predicted", describe_prediction(promise, texts)),
-        ("observed", seen.map_or("–".to_owned(), |s| observed(s.observed, texts))),
+        ("observed", seen.map_or("–".to_owned(), |s| describe_observation(s.observed, texts))),
         ("gap", longest(spans).map_or("0 ms".to_owned(), |s| numbers::milliseconds(s.to_ms - s.from_ms))),
     ];
     texts.get("page-timeline-words", &arguments)

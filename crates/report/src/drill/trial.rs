@@ -6,7 +6,7 @@ use maud::{Markup, html};
 use messages::Texts;
 use wire::Note;
 
-pub use super::prediction::{describe_prediction, observed, of_capability};
+pub use super::prediction::{describe_observation, describe_prediction, predicted_and_observed};
 use super::timeline;
 use crate::{Column, Tone, badge, columns, numbers, table, words};
 
@@ -76,11 +76,11 @@ fn tone(trial: &TrialReport, promise: Option<Option<bool>>, how: Observed) -> To
 }
 
 fn capability_cell(trial: &TrialReport, capability: Capability, texts: &Texts) -> Markup {
-    let (promise, seen) = of_capability(trial, capability);
+    let (promise, seen) = predicted_and_observed(trial, capability);
     html! {
         small { (predicted(describe_prediction(promise, texts), texts)) }
         @if let Some(seen) = seen {
-            (badge(tone(trial, promise, seen.observed), &observed(seen.observed, texts)))
+            (badge(tone(trial, promise, seen.observed), &describe_observation(seen.observed, texts)))
             @if let Some(gap) = seen.gap_ms {
                 small { (texts.get("page-gap", &[("gap", numbers::milliseconds(gap))])) }
             } @else if seen.observed == Observed::Served { small { (texts.plain("page-no-gap")) } }
@@ -207,7 +207,7 @@ pub fn describe_difference(difference: &Difference, texts: &Texts) -> String {
             let arguments = [
                 ("capability", name(capability)),
                 ("predicted", describe_prediction(Some(Some(*predicted_to_serve)), texts)),
-                ("observed", observed(*how, texts)),
+                ("observed", describe_observation(*how, texts)),
             ];
             texts.get("page-differs-capability", &arguments)
         }

@@ -2,7 +2,7 @@
 
 use messages::Texts;
 use serde_json::{Map, Value, json};
-use survival::alerts::of_cluster;
+use survival::alerts::restrict_to_cluster;
 
 use super::query::MISSING;
 use crate::Tone;
@@ -140,7 +140,7 @@ impl Panel {
         let target = |((expression, legend), number): (&(String, String), usize)| {
             json!({
                 "refId": reference(number), "datasource": source, "editorMode": "code",
-                "expr": of_cluster(expression, cluster), "legendFormat": legend, "instant": instant, "range": !instant,
+                "expr": restrict_to_cluster(expression, cluster), "legendFormat": legend, "instant": instant, "range": !instant,
                 "format": if self.kind == "table" { "table" } else { "time_series" },
             })
         };

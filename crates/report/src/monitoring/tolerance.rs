@@ -26,7 +26,7 @@ pub(super) struct Tolerance {
 
 pub(super) fn tolerances(queries: &Queries<'_>) -> Vec<Tolerance> {
     let cluster = queries.cluster;
-    let (scopes, watched) = (components::scopes(cluster), components::watched_outside(cluster));
+    let (scopes, watched) = (components::scopes(cluster), components::monitored_external_dependencies(cluster));
     let mut rows = Vec::new();
     for (capability, rule) in components::capabilities(cluster) {
         if components::named_services(cluster).any(|service| service.capability == capability) {
@@ -38,7 +38,8 @@ pub(super) fn tolerances(queries: &Queries<'_>) -> Vec<Tolerance> {
         }
     }
     let observed = |rule: &Rule| {
-        !rule.leaves().is_empty() || rule.outside().iter().any(|what| watched.iter().any(|(name, _)| name == what))
+        !rule.leaves().is_empty()
+            || rule.external_dependencies().iter().any(|what| watched.iter().any(|(name, _)| name == what))
     };
     let hosts: Vec<HostName> = cluster.hosts.iter().map(|host| host.name.clone()).collect();
     let mut tolerances = Vec::new();
@@ -139,8 +140,10 @@ fn conditions(queries: &Queries<'_>, rule: &Rule, scope: &Cluster, foundation: &
         let held = format!("max(quorate_vip_held{{address=\"{}\"}})", vip.address);
         found.outage.push(format!("{held} == 0 unless on () {} == 0", queries.up()));
     }
-    let outside = components::watched_outside(scope).into_iter();
-    let outside = outside.filter(|(what, _)| rule.outside().contains(&what.as_str())).map(|(_, component)| component);
+    let outside = components::monitored_external_dependencies(scope).into_iter();
+    let outside = outside
+        .filter(|(what, _)| rule.external_dependencies().contains(&what.as_str()))
+        .map(|(_, component)| component);
     let storage = foundation.contains(&Capability::Storage);
     for component in outside.chain(storage.then_some(MOUNT)).collect::<BTreeSet<_>>() {
         let hosts = queries.members(component);

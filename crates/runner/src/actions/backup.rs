@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ::backup::{Maker, choose};
+use ::backup::{BackupCandidate, select_host};
 use model::{Cluster, HostName};
 use wire::backup::{BackupReply, BackupRequest};
 use wire::{Note, code};
@@ -20,7 +20,7 @@ const WORK_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The hosts that can create, list and restore this cluster's backups, in order of preference.
-pub fn makers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
+pub fn backup_hosts(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
     let hosts = components::by_id("backup").map(|c| c.hosts(cluster)).unwrap_or_default();
     if hosts.is_empty() {
         return Err(Note::new("backup-not-asked-for").into());
@@ -29,9 +29,9 @@ pub fn makers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
 }
 
 /// The hosts that can read the backup target, which may hold only etcd snapshots.
-pub fn readers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
-    let hosts: Vec<_> = components::backup_keepers(cluster).into_iter().map(|host| host.name.clone()).collect();
-    if hosts.is_empty() { Err(components::without_backups(cluster).into()) } else { Ok(hosts) }
+pub fn target_readers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
+    let hosts: Vec<_> = components::backup_access_hosts(cluster).into_iter().map(|host| host.name.clone()).collect();
+    if hosts.is_empty() { Err(components::backups_unavailable_error(cluster).into()) } else { Ok(hosts) }
 }
 
 /// The hosts that can back up the shared files.
@@ -66,17 +66,17 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: HostPurpose) -
             .cloned()
             .ok_or_else(|| fleet.explain(Note::new("files-hosts-down").with("hosts", hosts)).into());
     }
-    let masters = components::backup_masters(cluster);
+    let masters = components::backup_control_plane_nodes(cluster);
     let makers = match work {
-        HostPurpose::Reading => readers(cluster)?,
+        HostPurpose::Reading => target_readers(cluster)?,
         HostPurpose::Snapshots if !masters.is_empty() => masters.iter().map(|host| host.name.clone()).collect(),
-        _ => makers(cluster)?,
+        _ => backup_hosts(cluster)?,
     };
     let absent = |fleet: &Fleet| Error::from(no_backup_host_error(cluster, &makers, fleet));
     if matches!(work, HostPurpose::Reading | HostPurpose::Snapshots) {
         return makers.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| absent(fleet));
     }
-    let answers = fleet.ask_all(QUERY_TIMEOUT, |h| makers.contains(h).then(call::backup_maker)).await;
+    let answers = fleet.call_all(QUERY_TIMEOUT, |h| makers.contains(h).then(call::backup_candidate)).await;
     let mut seen = BTreeMap::new();
     for (host, answer) in answers {
         match answer {
@@ -90,7 +90,7 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: HostPurpose) -
         }
     }
     let names: Vec<String> = makers.iter().map(ToString::to_string).collect();
-    let served = choose(&names, &seen);
+    let served = select_host(&names, &seen);
     let any_member = cluster.database.as_ref().is_some_and(|d| d.mode.is_multi_primary());
     let chosen = match work {
         HostPurpose::Writing => writable_host(&names, &seen).or_else(|| served.clone().filter(|_| any_member)),
@@ -114,17 +114,17 @@ fn no_backup_host_error(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -
         return Note::new("backup-none-serves").with("hosts", silent);
     };
     let hosts = comma_separated(down.iter().map(|(h, _)| *h));
-    components::backup_keepers_down(cluster, &hosts).with_note("error", error)
+    components::backup_hosts_unreachable_error(cluster, &hosts).with_note("error", error)
 }
 
 /// The host that clients write to, if it reaches the backups.
-fn writable_host(names: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
+fn writable_host(names: &[String], seen: &BTreeMap<String, BackupCandidate>) -> Option<String> {
     names.iter().find(|n| seen.get(*n).is_some_and(|s| s.serves && s.writes)).cloned()
 }
 
 /// Sends a long-running request to one host. Meanwhile, `seen` receives the stage, the bytes so far and the estimated
 /// total.
-pub async fn ask(
+pub async fn request_with_progress(
     link: &Link,
     request: BackupRequest,
     seen: impl Fn(&str, u64, Option<u64>),

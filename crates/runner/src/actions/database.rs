@@ -35,17 +35,17 @@ const SLOW_AGENT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The status of each database host's agent, and the error for each host that did not answer.
 pub async fn statuses(cluster: &Cluster, fleet: &Fleet) -> (BTreeMap<HostName, Status>, BTreeMap<HostName, Note>) {
-    ask_members(cluster, fleet, AGENT_TIMEOUT, call::database_status).await
+    query_members(cluster, fleet, AGENT_TIMEOUT, call::database_status).await
 }
 
-async fn ask_members<R: Send + 'static>(
+async fn query_members<R: Send + 'static>(
     cluster: &Cluster,
     fleet: &Fleet,
     limit: Duration,
     request: impl Fn() -> Call<R>,
 ) -> (BTreeMap<HostName, R>, BTreeMap<HostName, Note>) {
     let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.clone()).collect();
-    let answers = fleet::ask(&fleet.links, limit, |host| members.contains(host).then(&request)).await;
+    let answers = fleet::call_each(&fleet.links, limit, |host| members.contains(host).then(&request)).await;
     let mut failures: BTreeMap<HostName, Note> =
         fleet.absent.iter().filter(|(h, _)| members.contains(h)).map(|(h, n)| (h.clone(), n.clone())).collect();
     (fleet::partition(answers, &mut failures), failures)
@@ -60,7 +60,7 @@ pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostNa
         call::verify_tables
     };
     let request = |host: &HostName| members.contains(host).then(call);
-    let mut answers = fleet::ask(&fleet.links, VERIFY_TIMEOUT, request).await;
+    let mut answers = fleet::call_each(&fleet.links, VERIFY_TIMEOUT, request).await;
     let verification = |host: HostName| {
         let error = match answers.remove(&host) {
             Some(Ok(verification)) => return (host, verification),
@@ -79,7 +79,7 @@ pub async fn positions(
     fleet: &Fleet,
     query: FactQuery,
 ) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, Note>) {
-    ask_members(cluster, fleet, CRASH_RECOVERY_TIMEOUT, || call::facts(vec![query.clone()])).await
+    query_members(cluster, fleet, CRASH_RECOVERY_TIMEOUT, || call::facts(vec![query.clone()])).await
 }
 
 /// The part of the cluster's health that concerns the database.
@@ -95,7 +95,7 @@ pub struct DatabaseHealth {
 pub async fn health(cluster: &Cluster, fleet: &mut Fleet) -> DatabaseHealth {
     let health = health::status(cluster, fleet, 2 * AGENT_TIMEOUT).await;
     let kinds = [Kind::Sst, Kind::Ist, Kind::ReplicaClone, Kind::DatabaseBackup];
-    let mut transfers = transfers::of_health(&health);
+    let mut transfers = transfers::from_health(&health);
     transfers.retain(|note| kinds.iter().any(|kind| note.code.strip_prefix(PROGRESS_PREFIX) == Some(kind.id())));
     let rules = components::capabilities(cluster);
     let leaves: Vec<_> =
@@ -113,7 +113,7 @@ pub(crate) async fn lost_links(cluster: &Cluster, fleet: &Fleet) -> Vec<HostName
         let member = members.iter().find(|member| member.name == *host)?;
         components::primary_link_probe(cluster, member).map(|probe| call::probe(vec![probe]))
     };
-    let reports = fleet::successes(fleet::ask(&fleet.links, AGENT_TIMEOUT, request).await);
+    let reports = fleet::successes(fleet::call_each(&fleet.links, AGENT_TIMEOUT, request).await);
     reports.into_iter().filter(|(_, reports)| reports.iter().any(|report| !report.ok)).map(|(host, _)| host).collect()
 }
 
@@ -132,7 +132,7 @@ pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Re
             .collect();
         let replicas = Replicas::new(cluster, &replies).with_maintenance(&maintained).with_lost_links(&lost);
         match replicas.switchover(to) {
-            Err(refusal) if replicas.settles(&refusal) && begun.elapsed() < REPLICA_SETTLE_TIMEOUT => {}
+            Err(refusal) if replicas.is_transient_refusal(&refusal) && begun.elapsed() < REPLICA_SETTLE_TIMEOUT => {}
             Err(refusal) if replicas.awaits_agent(&refusal, &late) && begun.elapsed() < SLOW_AGENT_TIMEOUT => {}
             decided => return decided,
         }
@@ -142,10 +142,12 @@ pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Re
 
 /// Waits until the primary has a synchronous replica again, which takes a second after a switchover. Returns `false` on
 /// timeout.
-pub async fn until_synchronous(cluster: &Cluster, fleet: &Fleet) -> bool {
-    until(cluster, fleet, SYNC_HANDOVER_TIMEOUT, |replies| replies.values().any(|s| has_sync_replica(s) == Some(true)))
-        .await
-        .is_some()
+pub async fn wait_for_sync_replica(cluster: &Cluster, fleet: &Fleet) -> bool {
+    poll_until(cluster, fleet, SYNC_HANDOVER_TIMEOUT, |replies| {
+        replies.values().any(|s| has_sync_replica(s) == Some(true))
+    })
+    .await
+    .is_some()
 }
 
 /// Whether this primary has a synchronous replica. `None` if the member is not the primary.
@@ -160,7 +162,7 @@ pub(crate) async fn primary_lacks_sync_replica(cluster: &Cluster, fleet: &Fleet)
 }
 
 /// Sends an order to one host's agent. Returns when the order is accepted, not when it is complete.
-pub async fn order(fleet: &Fleet, host: &HostName, ask: AgentRequest) -> Result<(), Note> {
+pub async fn send_command(fleet: &Fleet, host: &HostName, ask: AgentRequest) -> Result<(), Note> {
     let link = fleet.links.get(host).ok_or_else(|| Note::new("db-host-silent").with("host", host))?;
     link.call(call::database_order(ask), AGENT_TIMEOUT).await
 }
@@ -170,7 +172,7 @@ pub async fn move_sync_replica(cluster: &Cluster, fleet: &Fleet, host: &HostName
     let retry = Retry::new(SYNC_HANDOVER_TIMEOUT, POLL_INTERVAL);
     let mut last = None;
     loop {
-        let Err(why) = order(fleet, host, AgentRequest::Rest {}).await else { return Ok(()) };
+        let Err(why) = send_command(fleet, host, AgentRequest::Rest {}).await else { return Ok(()) };
         last = Some(why).filter(|why| STOP_REFUSALS.contains(&why.code.as_str())).or(last);
         // The host is lost, or has no replicated database.
         let Some(why) = &last else { return Ok(()) };
@@ -184,7 +186,7 @@ pub async fn move_sync_replica(cluster: &Cluster, fleet: &Fleet, host: &HostName
 }
 
 /// Polls the agents until `satisfied` holds. Returns the time that this took, or `None` on timeout.
-pub async fn until(
+pub async fn poll_until(
     cluster: &Cluster,
     fleet: &Fleet,
     limit: Duration,

@@ -9,13 +9,13 @@ use crate::Error;
 use crate::connection::call;
 use crate::connection::fleet::{Fleet, Replies, successes};
 use crate::observe::facts;
-use crate::state::lock::{Renewer, fence, granted, next_token, release, release_partial_grants, require_free};
-use crate::state::revision::keepers;
+use crate::state::lock::{Renewer, fence, next_token, release, release_partial_grants, require_free, require_majority};
+use crate::state::revision::state_hosts;
 
-const LIMIT: Duration = Duration::from_secs(300);
+const UNINSTALL_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The keys of the resources that each host removed, and of those that it kept.
-pub type Withdrawn = Replies<(Vec<String>, Vec<String>)>;
+pub type UninstallResults = Replies<(Vec<String>, Vec<String>)>;
 
 /// Uninstalls the cluster from every connected host. Safe to repeat after an interruption.
 pub async fn destroy(
@@ -24,8 +24,8 @@ pub async fn destroy(
     holder: &str,
     run: &str,
     delete_data: bool,
-) -> Result<Withdrawn, Error> {
-    let fleet_facts = facts::facts(cluster, fleet, Duration::from_secs(30), |_| vec![]).await;
+) -> Result<UninstallResults, Error> {
+    let fleet_facts = facts::collect(cluster, fleet, Duration::from_secs(30), |_| vec![]).await;
     let ours: Vec<HostName> = fleet_facts
         .facts
         .iter()
@@ -36,28 +36,28 @@ pub async fn destroy(
         .map(|(h, _)| h.clone())
         .collect();
     let token = next_token(&fleet_facts.facts);
-    let keepers = keepers(cluster);
-    require_free(&keepers, &fleet.links, &fleet_facts.facts).await?;
+    let state_hosts = state_hosts(cluster);
+    require_free(&state_hosts, &fleet.links, &fleet_facts.facts).await?;
     let answers = fleet
-        .ask_all(Duration::from_secs(10), |host| {
+        .call_all(Duration::from_secs(10), |host| {
             Some(call::lock(LockRequest::Acquire {
                 token,
                 holder: holder.to_owned(),
                 run: run.to_owned(),
-                control: keepers.contains(host),
+                control: state_hosts.contains(host),
             }))
         })
         .await;
     let granted_by = successes(answers);
-    if let Err(note) = granted(&keepers, &granted_by) {
+    if let Err(note) = require_majority(&state_hosts, &granted_by) {
         release_partial_grants(&fleet.links, &granted_by, token).await;
         return Err(crate::state::lock::explain(fleet, note).into());
     }
     fence(&fleet.links, &granted_by, token).await;
-    let renewer = Renewer::start(fleet.links.clone(), keepers, token);
+    let renewer = Renewer::start(fleet.links.clone(), state_hosts, token);
     let withdraw =
         |host: &HostName| ours.contains(host).then(|| call::withdraw(token, cluster.name.clone(), delete_data));
-    let withdrawn = fleet.ask_all(LIMIT, withdraw).await;
+    let withdrawn = fleet.call_all(UNINSTALL_TIMEOUT, withdraw).await;
     drop(renewer);
     release(&fleet.links, token).await;
     Ok(withdrawn)

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName, Owner};
 use planner::Plan;
-use planner::guard::{check_maintenance_reliance, no_restore};
+use planner::guard::{check_maintenance_reliance, check_no_restore};
 use planner::health::{ClusterReports, leads, probes};
 use planner::outage::{self, Outage, Refusal};
 use wire::database::replication::SYNC_HANDOVER_TIMEOUT;
-use wire::maintenance::{Maintained, Maintenance};
+use wire::maintenance::{Maintenance, MaintenanceEntry};
 use wire::{Facts, Note, ProbeKind, RELIEVABLE};
 
 use crate::Error;
@@ -18,17 +18,17 @@ use crate::actions::{database, removal};
 use crate::connection::call;
 use crate::connection::fleet::{Fleet, comma_separated, successes};
 use crate::state::maintenance_list::{REQUEST_TIMEOUT, latest};
-pub use crate::state::maintenance_list::{listed, note};
+pub use crate::state::maintenance_list::{entries, store};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Refuses if an available capability would be lost without these hosts. Hosts that are already in maintenance count as
 /// stopped, because they may stop at any moment.
-pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
+pub async fn require_stoppable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
     check_stop(cluster, hosts, fleet).await.map_err(|refusal| refusal.note.into())
 }
 
-/// Like [`spare`], for a time at which `others` are in maintenance.
+/// Like [`require_stoppable`], for a time at which `others` are in maintenance.
 pub async fn require_stoppable_with(
     cluster: &Cluster,
     hosts: &[HostName],
@@ -38,9 +38,9 @@ pub async fn require_stoppable_with(
     check_stop_with(cluster, hosts, others, fleet).await.map_err(|refusal| refusal.note.into())
 }
 
-/// Like [`spare`], with the cause of a refusal.
+/// Like [`require_stoppable`], with the cause of a refusal.
 pub async fn check_stop(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Box<Refusal>> {
-    let others = stoppable(listed(fleet).await);
+    let others = stoppable_hosts(entries(fleet).await);
     check_stop_with(cluster, hosts, others, fleet).await
 }
 
@@ -52,7 +52,7 @@ async fn check_stop_with(
 ) -> Result<(), Box<Refusal>> {
     others.retain(|other| !hosts.contains(other) && cluster.host(other).is_some());
     let judge = |seen: ClusterReports<'_>| {
-        no_restore(seen, &[hosts, &others].concat()).map_err(Refusal::busy)?;
+        check_no_restore(seen, &[hosts, &others].concat()).map_err(Refusal::busy)?;
         outage::check(seen, hosts, &others)
     };
     removal::confirmed_verdict(cluster, fleet, judge).await.map_err(|mut refusal| {
@@ -66,7 +66,7 @@ async fn check_stop_with(
 
 /// Refuses a plan whose restarts rely on a host in maintenance. Each step's guard covers hosts that are already off.
 pub(crate) fn check_plan(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
-    let mut in_maintenance = stoppable(Maintenance::latest(facts.values().map(|f| f.maintenance.clone())).hosts);
+    let mut in_maintenance = stoppable_hosts(Maintenance::latest(facts.values().map(|f| f.maintenance.clone())).hosts);
     in_maintenance.retain(|host| facts.contains_key(host));
     if in_maintenance.is_empty() {
         return Ok(());
@@ -79,7 +79,7 @@ pub(crate) fn check_plan(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostNa
 }
 
 /// The hosts in maintenance, without those that are merely drained.
-pub(crate) fn stoppable(listed: Vec<Maintained>) -> Vec<HostName> {
+pub(crate) fn stoppable_hosts(listed: Vec<MaintenanceEntry>) -> Vec<HostName> {
     listed.into_iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect()
 }
 
@@ -106,11 +106,11 @@ pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
 }
 
 /// A note for each published service that these drained hosts keep serving as the gateways' last resort.
-pub async fn still_serving(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Vec<Note> {
+pub async fn last_resort_notes(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Vec<Note> {
     if cluster.services.iter().all(|service| service.routes.is_empty()) {
         return vec![];
     }
-    let drained: Vec<_> = listed(fleet).await.into_iter().map(|entry| HostName(entry.host)).collect();
+    let drained: Vec<_> = entries(fleet).await.into_iter().map(|entry| HostName(entry.host)).collect();
     let reports = removal::reports(cluster, fleet).await;
     last_instances(ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None }, hosts, &drained)
 }
@@ -152,11 +152,12 @@ pub async fn wait_for_handover(
     let wanted = all(&theirs(before));
     let begun = Instant::now();
     loop {
-        let now = led(cluster, fleet).await;
+        let now = active_roles(cluster, fleet).await;
         let left = theirs(&now);
         let moved = left.is_empty() && all(&now).is_superset(&wanted);
         if begun.elapsed() >= limit
-            || (moved && (begun.elapsed() >= SYNC_HANDOVER_TIMEOUT || relieved(cluster, fleet, hosts).await))
+            || (moved
+                && (begun.elapsed() >= SYNC_HANDOVER_TIMEOUT || has_no_pending_handover(cluster, fleet, hosts).await))
         {
             return left;
         }
@@ -173,11 +174,11 @@ async fn resend_list(fleet: &mut Fleet, left: &ActiveRoles) {
     }
     let list = latest(fleet).await;
     let request = |me: &HostName| left.contains_key(me).then(|| call::maintenance(me.to_string(), list.clone()));
-    fleet.ask_all(REQUEST_TIMEOUT, request).await;
+    fleet.call_all(REQUEST_TIMEOUT, request).await;
 }
 
 /// Whether none of these hosts still has a task that another host is about to take over.
-async fn relieved(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> bool {
+async fn has_no_pending_handover(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> bool {
     // Just after a switchover, one of these hosts may be about to become the synchronous replica.
     if database::primary_lacks_sync_replica(cluster, fleet).await {
         return false;
@@ -186,25 +187,25 @@ async fn relieved(cluster: &Cluster, fleet: &mut Fleet, hosts: &[HostName]) -> b
         let host = cluster.host(name).filter(|_| hosts.contains(name))?;
         Some(call::probe(probes(cluster, host)))
     };
-    let mut reports = fleet.ask_all(REQUEST_TIMEOUT, asked).await.into_values().flatten().flatten();
+    let mut reports = fleet.call_all(REQUEST_TIMEOUT, asked).await.into_values().flatten().flatten();
     !reports.any(|r| r.readings.contains_key(RELIEVABLE))
 }
 
 /// The virtual IPs that the platform manages. Quorate cannot make a host release them.
-pub fn of_platform(cluster: &Cluster) -> impl Iterator<Item = IpAddr> {
+pub fn platform_vips(cluster: &Cluster) -> impl Iterator<Item = IpAddr> {
     cluster.vips().filter(|(endpoint, _)| endpoint.address_by == Owner::Platform).map(|(_, vip)| vip.address)
 }
 
 /// The current active roles of each host. Hosts without any are omitted.
-pub async fn led(cluster: &Cluster, fleet: &mut Fleet) -> ActiveRoles {
+pub async fn active_roles(cluster: &Cluster, fleet: &mut Fleet) -> ActiveRoles {
     let asked = |name: &HostName| {
         let told = |probe: &wire::Probe| match probe.kind {
-            ProbeKind::Holds { address } if of_platform(cluster).any(|theirs| theirs == address) => false,
+            ProbeKind::Holds { address } if platform_vips(cluster).any(|theirs| theirs == address) => false,
             _ => probe.kind.reports_roles(),
         };
         Some(call::probe(probes(cluster, cluster.host(name)?).into_iter().filter(told).collect()))
     };
-    let answers = fleet.ask_all(REQUEST_TIMEOUT, asked).await;
+    let answers = fleet.call_all(REQUEST_TIMEOUT, asked).await;
     let told = successes(answers).into_iter().map(|(host, reports)| (host, leads(&reports)));
     told.filter(|(_, led)| !led.is_empty()).collect()
 }

@@ -18,7 +18,7 @@ pub async fn is_paused(cluster: &Cluster, fleet: &Fleet) -> bool {
         let probes = planner::health::probes(cluster, members.iter().find(|host| host.name == *name)?);
         Some(call::probe(vec![probes.into_iter().find(|probe| probe.kind == ProbeKind::FailoverPause)?]))
     };
-    Paused::find(&fleet::successes(fleet::ask(&fleet.links, REQUEST_TIMEOUT, request).await)).is_some()
+    Paused::find(&fleet::successes(fleet::call_each(&fleet.links, REQUEST_TIMEOUT, request).await)).is_some()
 }
 
 pub async fn require_failover(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {

@@ -17,20 +17,20 @@ use crate::observe::facts;
 use crate::observe::health::stored_secrets;
 
 /// The platform's commands have a limit of three seconds, and so does each wait for its database.
-const LIMIT: Duration = Duration::from_secs(8);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The components' checks, followed by those of the platform if one is installed.
 pub async fn checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
-    crate::observe::checks::of_components(cluster, fleet)
+    crate::observe::checks::component_checks(cluster, fleet)
         .await
         .into_iter()
-        .chain(installed(cluster, fleet).await)
+        .chain(platform_checks(cluster, fleet).await)
         .collect()
 }
 
 /// The capabilities that the components' checks find impaired on some hosts.
 pub async fn impairments(cluster: &Cluster, fleet: &Fleet) -> Vec<inspection::Impairment> {
-    crate::observe::checks::of_components(cluster, fleet)
+    crate::observe::checks::component_checks(cluster, fleet)
         .await
         .into_iter()
         .filter_map(|check| check.impairment)
@@ -40,24 +40,26 @@ pub async fn impairments(cluster: &Cluster, fleet: &Fleet) -> Vec<inspection::Im
 /// Refuses to stop hosts if a capability would be left to hosts that fail one of the components' checks.
 pub async fn stop_refusal(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Option<Note> {
     let impairments = impairments(cluster, fleet).await;
-    let in_maintenance = maintenance::stoppable(maintenance::listed(fleet).await);
+    let in_maintenance = maintenance::stoppable_hosts(maintenance::entries(fleet).await);
     impairments.iter().find_map(|impairment| impairment.refusal(hosts, &in_maintenance))
 }
 
-async fn installed(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
+async fn platform_checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
     if !inspection::applies_to(cluster) {
         return vec![];
     }
     let mut facts =
-        facts::facts(cluster, fleet, LIMIT, |host| inspection::discovery_queries(cluster, host)).await.facts;
+        facts::collect(cluster, fleet, QUERY_TIMEOUT, |host| inspection::discovery_queries(cluster, host)).await.facts;
     let first = ClusterFacts { cluster, facts: &facts, recover_with: None };
-    for (host, more) in facts::facts(cluster, fleet, LIMIT, |host| inspection::queries(first, host)).await.facts {
+    for (host, more) in
+        facts::collect(cluster, fleet, QUERY_TIMEOUT, |host| inspection::queries(first, host)).await.facts
+    {
         facts.entry(host).or_default().answers.extend(more.answers);
     }
     let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
     let mut checks = inspection::checks(view);
     if inspection::is_installed(view)
-        && let Some((Regions { through, .. }, listed)) = Regions::read(cluster, fleet).await
+        && let Some((Regions { login_host: through, .. }, listed)) = Regions::read(cluster, fleet).await
         && let Some(listed) = listed.transpose()
     {
         checks.extend(region::check(cluster, &through, listed.as_ref()));
@@ -68,7 +70,7 @@ async fn installed(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
 /// Access to Rainbond's region records.
 pub struct Regions {
     /// A host from which the platform's account may log in to the database.
-    through: HostName,
+    login_host: HostName,
     server: ExternalServer,
 }
 
@@ -76,13 +78,16 @@ impl Regions {
     async fn read(cluster: &Cluster, fleet: &mut Fleet) -> Option<(Self, Result<Option<Rows>, Note>)> {
         let listing = region::listing(cluster, &stored_secrets(fleet).await.ok()?.passwords)?;
         let through = cluster.with_role(Role::Control).into_iter().find(|host| fleet.links.contains_key(&host.name))?;
-        let regions = Self { through: through.name.clone(), server: listing.server.clone() };
-        let listed = regions.ask(fleet, listing).await;
+        let regions = Self { login_host: through.name.clone(), server: listing.server.clone() };
+        let listed = regions.query(fleet, listing).await;
         Some((regions, listed))
     }
 
     /// The region addresses that point to a single host.
-    pub async fn tied(cluster: &Cluster, fleet: &mut Fleet) -> Result<(Self, Vec<SingleHostRegion>), Error> {
+    pub async fn host_bound_addresses(
+        cluster: &Cluster,
+        fleet: &mut Fleet,
+    ) -> Result<(Self, Vec<SingleHostRegion>), Error> {
         let none = || Note::new("region-none");
         let (regions, listed) = Self::read(cluster, fleet).await.ok_or_else(none)?;
         Ok((regions, region::single_host_regions(cluster, &listed?.ok_or_else(none)?)))
@@ -90,7 +95,7 @@ impl Regions {
 
     /// Points one such address at the cluster's endpoints.
     pub async fn update(&self, fleet: &mut Fleet, tied: &SingleHostRegion) -> Result<(), Error> {
-        match self.ask(fleet, tied.update(self.server.clone())).await? {
+        match self.query(fleet, tied.update(self.server.clone())).await? {
             Some(Rows { changed: 1.., .. }) => Ok(()),
             _ => {
                 let mut note = tied.note("region-changed");
@@ -100,9 +105,9 @@ impl Regions {
         }
     }
 
-    async fn ask(&self, fleet: &mut Fleet, statement: Statement) -> Result<Option<Rows>, Note> {
-        let request = |host: &HostName| (*host == self.through).then(|| call::sql(statement.clone()));
-        let answer = fleet.ask_all(LIMIT, request).await.remove(&self.through);
-        answer.unwrap_or_else(|| Err(Note::new("host-absent").with("host", &self.through)))
+    async fn query(&self, fleet: &mut Fleet, statement: Statement) -> Result<Option<Rows>, Note> {
+        let request = |host: &HostName| (*host == self.login_host).then(|| call::sql(statement.clone()));
+        let answer = fleet.call_all(QUERY_TIMEOUT, request).await.remove(&self.login_host);
+        answer.unwrap_or_else(|| Err(Note::new("host-absent").with("host", &self.login_host)))
     }
 }

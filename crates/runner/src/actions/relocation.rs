@@ -19,16 +19,16 @@ use crate::actions::removal::{self, Removal};
 use crate::connection::fleet::Fleet;
 use crate::credentials::secrets;
 use crate::event::StepOutcome;
-use crate::execution::admission::{checked, not_ready};
-use crate::execution::commit::{Intended, based_on, commit, intended};
+use crate::execution::admission::{preflight_error, validate_plan};
+use crate::execution::commit::{DesiredState, commit, desired_state, resolve_base};
 use crate::execution::context::Run;
-use crate::execution::options::{ApplyOptions, tell};
+use crate::execution::options::{ApplyOptions, emit_notes};
 use crate::execution::steps::execute;
-use crate::observe::facts::{self, FACTS_LIMIT, FleetFacts};
+use crate::observe::facts::{self, FACTS_TIMEOUT, FleetFacts};
 use crate::state::journal::Journal;
 use crate::state::lock::{self, RunLockGuard};
 use crate::state::maintenance_list;
-use crate::state::revision::{is_equivalent, keepers};
+use crate::state::revision::{is_equivalent, state_hosts};
 
 /// The operator's decisions.
 pub struct Request<'a> {
@@ -49,7 +49,7 @@ pub struct Relocation {
     /// The cluster before the move, unless an earlier attempt has committed the new file.
     before: Option<Cluster>,
     journal: Arc<Journal>,
-    held: RunLockGuard,
+    lock: RunLockGuard,
     plan: Plan,
 }
 
@@ -65,16 +65,17 @@ pub async fn prepare(
         let queries = preflight::relocation_queries(&options.cluster, host).into_iter();
         queries.map(|query| secrets::fill_query(query, &options.passwords)).collect()
     };
-    let seen = facts::facts(&options.cluster, &mut fleet, FACTS_LIMIT, queries).await;
+    let seen = facts::collect(&options.cluster, &mut fleet, FACTS_TIMEOUT, queries).await;
     lock::require_reachable_majority(&options.cluster, &fleet)?;
     // An interrupted update leaves copies of one version with and without the moves.
     let states = seen.facts.values().filter_map(|facts| facts.state.as_ref());
-    let stored = states.max_by_key(|state| (state.version(), state.moves.len())).ok_or_else(|| fleet.no_state())?;
+    let stored =
+        states.max_by_key(|state| (state.version(), state.moves.len())).ok_or_else(|| fleet.missing_state_error())?;
     let (before, moves) = if stored.file == options.text || is_equivalent(&options.text, &stored.file) {
         (None, stored.moves.clone())
     } else {
         let before = new_move(stored, &options.cluster)?;
-        options.from_generation = based_on(request.base, &options.directory, &seen.facts, options.from_generation)?;
+        options.from_generation = resolve_base(request.base, &options.directory, &seen.facts, options.from_generation)?;
         let moves = relocation::moves(&before, &options.cluster);
         (Some(before), moves)
     };
@@ -84,33 +85,33 @@ pub async fn prepare(
     let mut refusals = preflight::relocation_refusals(&options.cluster, &seen.facts, &moves, request.without);
     refusals.extend(preflight::external_refusals(&options.cluster, &seen.facts, before.is_none()));
     if !refusals.is_empty() {
-        return Err(not_ready(refusals, &fleet));
+        return Err(preflight_error(refusals, &fleet));
     }
     let outage = match &before {
-        Some(before) => outage(before, &fleet, &seen.facts, &moves).await,
+        Some(before) => outage_refusal(before, &fleet, &seen.facts, &moves).await,
         None => None,
     };
     if let Some(why) = outage.as_ref().filter(|_| !request.force) {
         return Err(Note::new("relocation-outage").with_note("why", why).into());
     }
 
-    let Intended { state, notes, .. } = intended(&options, &seen.facts)?;
+    let DesiredState { state, notes, .. } = desired_state(&options, &seen.facts)?;
     // The previous file names addresses that no longer exist, so virtual IPs get no transition from it.
     let state = ClusterState { previous: None, moves, ..state };
     let wanted = options.wanted(&state);
     let (full, _) = facts::compare(&options.cluster, &mut fleet, &seen.facts, &state, wanted, None).await;
     let view = ClusterFacts { cluster: &options.cluster, facts: &seen.facts, recover_with: None };
     let mut plan = relocation::plan(view, &state.moves, wanted.1, full)?;
-    checked(&plan)?;
-    crate::execution::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
+    validate_plan(&plan)?;
+    crate::execution::validate::validate_files(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     plan.remarks.extend(notes);
     plan.remarks.extend(outage.map(|_| Note::new("relocation-outage-accepted")));
 
     let journal = Arc::new(Journal::begin(&options.directory, OffsetDateTime::now_utc())?);
-    journal.keep("plan.json", &plan)?;
+    journal.save_document("plan.json", &plan)?;
     let held =
         RunLockGuard::take(&options.cluster, &fleet, &seen.facts, options.holder.clone(), journal.run.clone()).await?;
-    Ok(Some(Relocation { options, fleet, seen, state, before, journal, held, plan }))
+    Ok(Some(Relocation { options, fleet, seen, state, before, journal, lock: held, plan }))
 }
 
 /// The applied cluster, if it can begin to move to `after`.
@@ -124,7 +125,7 @@ fn new_move(stored: &ClusterState, after: &Cluster) -> Result<Cluster, Note> {
 }
 
 /// The former names of the moved hosts that still have their former address, and so may still be serving.
-fn serving(facts: &BTreeMap<HostName, Facts>, moves: &[HostMove]) -> Vec<HostName> {
+fn still_serving(facts: &BTreeMap<HostName, Facts>, moves: &[HostMove]) -> Vec<HostName> {
     let serves = |host: &&HostMove| {
         let interfaces = facts.get(&HostName::from(host.name.as_str())).into_iter().flat_map(|it| &it.interfaces);
         interfaces.flat_map(|interface| &interface.addresses).any(|(address, _)| *address == host.former_address)
@@ -145,19 +146,19 @@ fn with_former_names(fleet: &Fleet, moves: &[HostMove]) -> Fleet {
 }
 
 /// The guard's refusal to stop the hosts that still serve.
-async fn outage(
+async fn outage_refusal(
     before: &Cluster,
     fleet: &Fleet,
     facts: &BTreeMap<HostName, Facts>,
     moves: &[HostMove],
 ) -> Option<Note> {
-    let hosts = serving(facts, moves);
+    let hosts = still_serving(facts, moves);
     if hosts.is_empty() {
         return None;
     }
     let mut fleet = with_former_names(fleet, moves);
     removal::confirmed_verdict(before, &mut fleet, |seen| {
-        planner::guard::no_restore(seen, &hosts).and_then(|()| planner::guard::without(seen, &hosts))
+        planner::guard::check_no_restore(seen, &hosts).and_then(|()| planner::guard::refuse_outage(seen, &hosts))
     })
     .await
     .err()
@@ -180,14 +181,14 @@ impl Relocation {
 
     /// Releases the lock without changing anything.
     pub async fn decline(self) {
-        self.held.release().await;
+        self.lock.release().await;
     }
 
     /// Commits the file, executes the steps and releases the lock. Returns the steps that were not done.
     pub async fn execute(self) -> Result<BTreeMap<String, StepOutcome>, Error> {
         let postponed = self.postponed();
-        let Self { options, mut fleet, seen, mut state, before, journal, held, plan } = self;
-        let (token, keepers) = (held.token, keepers(&options.cluster));
+        let Self { options, mut fleet, seen, mut state, before, journal, lock: held, plan } = self;
+        let (token, state_hosts) = (held.token, state_hosts(&options.cluster));
         let run = Arc::new(Run {
             cluster: options.cluster.clone(),
             links: fleet.links.clone(),
@@ -195,7 +196,7 @@ impl Relocation {
             secrets: state.secrets.clone(),
             token,
             journal,
-            keeper: held.into_renewer(),
+            renewer: held.into_renewer(),
             hold: options.hold.clone(),
             events: options.events.clone(),
             stop: options.stop.clone(),
@@ -206,17 +207,17 @@ impl Relocation {
                     &options,
                     before,
                     &with_former_names(&fleet, &state.moves),
-                    &serving(&seen.facts, &state.moves),
+                    &still_serving(&seen.facts, &state.moves),
                 )
                 .await;
             }
-            commit(&options, &mut fleet, &seen, &state, None, &keepers, token).await?;
+            commit(&options, &mut fleet, &seen, &state, None, &state_hosts, token).await?;
             let mut open = execute(Arc::clone(&run), &plan).await;
             open.retain(|_, outcome| !matches!(outcome, StepOutcome::Done { .. }));
             if open.is_empty() {
                 end_maintenance(&mut fleet, &state.moves, &postponed).await?;
                 state.moves = postponed;
-                facts::store(&mut fleet, &keepers, token, &state).await?;
+                facts::store(&mut fleet, &state_hosts, token, &state).await?;
             }
             Ok(open)
         }
@@ -232,7 +233,7 @@ async fn hand_over(options: &ApplyOptions, before: &Cluster, fleet: &Fleet, host
     let removal =
         Removal { before, after: &options.cluster, hosts, lost: false, distrusted: false, delete_data: false };
     for host in hosts {
-        if removal::hand_over(&removal, fleet, host, |note| tell(options, vec![note])).await.is_ok() {
+        if removal::hand_over(&removal, fleet, host, |note| emit_notes(options, vec![note])).await.is_ok() {
             let _ = database::move_sync_replica(before, fleet, host).await;
         }
     }
@@ -240,8 +241,8 @@ async fn hand_over(options: &ApplyOptions, before: &Cluster, fleet: &Fleet, host
 
 /// The maintenance list has the former names, and would keep the next run from restarting the other hosts.
 async fn end_maintenance(fleet: &mut Fleet, moves: &[HostMove], postponed: &[HostMove]) -> Result<(), Error> {
-    let mut listed = maintenance_list::listed(fleet).await;
+    let mut listed = maintenance_list::entries(fleet).await;
     let count = listed.len();
     listed.retain(|entry| moves.iter().all(|host| host.former_name != entry.host || postponed.contains(host)));
-    if listed.len() == count { Ok(()) } else { maintenance_list::note(fleet, &listed).await }
+    if listed.len() == count { Ok(()) } else { maintenance_list::store(fleet, &listed).await }
 }

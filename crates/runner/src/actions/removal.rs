@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 
 use components::Replicas;
 use model::{Cluster, Host, HostName};
-use planner::confirmation::{Confirmation, TIMEOUT_PATIENCE};
+use planner::confirmation::{CONFIRMATION_TIMEOUT, Confirmation};
 use planner::guard;
 use planner::health::{ClusterReports, probes};
-use planner::leave::{Move, joined, moves};
+use planner::leave::{RemovalAction, check_successors_joined, removal_actions};
 use planner::slow::SlowHosts;
 use tokio_util::sync::CancellationToken;
 use wire::database::replication::AgentRequest;
@@ -22,10 +22,10 @@ use crate::connection::fleet::{Fleet, comma_separated, successes};
 use crate::credentials::external_ca;
 use crate::execution::settle::SLOW_ROUND_INTERVAL;
 use crate::observe::facts;
-use crate::observe::facts::FACTS_LIMIT;
+use crate::observe::facts::FACTS_TIMEOUT;
 use crate::state::lock::RunLockGuard;
 use crate::state::maintenance_list;
-use crate::state::revision::{keepers, newest};
+use crate::state::revision::{newest, state_hosts};
 
 const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
 const MEMBER_REMOVAL_TIMEOUT: Duration = Duration::from_secs(90);
@@ -53,9 +53,9 @@ pub struct Removal<'a> {
 }
 
 /// Refuses a removal that is impossible regardless of the cluster's health. Changes nothing. Returns the hosts' facts.
-pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeMap<HostName, Facts>, Error> {
+pub async fn check_feasible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeMap<HostName, Facts>, Error> {
     let Removal { before, after, hosts, lost, .. } = removal;
-    let facts = facts::facts(before, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+    let facts = facts::collect(before, fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
     crate::state::lock::require_reachable_majority(before, fleet)?;
     let unreachable: Vec<_> = hosts.iter().filter(|host| !fleet.links.contains_key(host)).collect();
     match unreachable.first() {
@@ -80,23 +80,24 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
         return Err(note.into());
     }
     refuse_single_database_member(before, after.database_members().len())?;
-    drainable(before, hosts, fleet).await?;
+    require_drainable(before, hosts, fleet).await?;
     Ok(facts)
 }
 
 /// Refuses a removal that would make an available capability unavailable.
-pub async fn harmless(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
+pub async fn check_no_outage(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
     // The probes of a leaving host would otherwise count for a successor of the same name, which does not serve yet.
     if !removal.lost && removal.hosts.iter().any(|host| removal.after.host(host).is_some()) {
-        spare(removal.before, removal.hosts, fleet).await?;
+        require_stoppable(removal.before, removal.hosts, fleet).await?;
     }
     Ok(confirmed_verdict(removal.before, fleet, |seen| guard::check_shrink(seen, removal.after)).await?)
 }
 
-/// Like [`harmless`], and also refuses while a successor is unhealthy.
-pub async fn succeeded(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
-    let judge =
-        |seen: ClusterReports<'_>| joined(seen, removal.hosts).and_then(|()| guard::check_shrink(seen, removal.after));
+/// Like [`check_no_outage`], and also refuses while a successor is unhealthy.
+pub async fn check_successors(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
+    let judge = |seen: ClusterReports<'_>| {
+        check_successors_joined(seen, removal.hosts).and_then(|()| guard::check_shrink(seen, removal.after))
+    };
     let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SUCCESSOR_TIMEOUT));
     // As in `confirmed_verdict`, a refusal needs two rounds.
     let mut is_first = true;
@@ -126,7 +127,7 @@ async fn require_down_for_peers(cluster: &Cluster, lost: &Host, fleet: &mut Flee
         return Ok(());
     }
     let (mut failure, mut witnessed) = (None, false);
-    for (witness, answer) in fleet.ask_all(PROBE_TIMEOUT, |_| Some(call::probe(probes.clone()))).await {
+    for (witness, answer) in fleet.call_all(PROBE_TIMEOUT, |_| Some(call::probe(probes.clone()))).await {
         match answer {
             Ok(reports) => {
                 if let Some(ProbeReport { component, .. }) = reports.iter().find(|report| report.ok) {
@@ -142,22 +143,22 @@ async fn require_down_for_peers(cluster: &Cluster, lost: &Host, fleet: &mut Flee
 }
 
 /// Refuses if an available capability would be lost when these hosts are powered off.
-pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
+pub async fn require_stoppable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
     Ok(confirmed_verdict(cluster, fleet, |seen| {
-        guard::no_restore(seen, hosts).and_then(|()| guard::without(seen, hosts))
+        guard::check_no_restore(seen, hosts).and_then(|()| guard::refuse_outage(seen, hosts))
     })
     .await?)
 }
 
 /// Refuses if moving the active roles off these hosts would interrupt a restore, or needs the paused failover.
-pub async fn drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
+pub async fn require_drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
     if cluster.database_members().iter().any(|member| hosts.contains(&member.name)) {
         crate::actions::pause::require_failover(cluster, fleet).await?;
     }
     if cluster.backup_destination().is_none() {
         return Ok(());
     }
-    Ok(confirmed_verdict(cluster, fleet, |seen| guard::no_restore(seen, hosts)).await?)
+    Ok(confirmed_verdict(cluster, fleet, |seen| guard::check_no_restore(seen, hosts)).await?)
 }
 
 /// Probes the cluster until the verdict of `judge` is reliable; see [`Confirmation`].
@@ -169,7 +170,7 @@ pub(crate) async fn confirmed_verdict<E>(
     let (begun, mut confirmation) = (Instant::now(), Confirmation::default());
     loop {
         // A host that misses the deadline counts as down and is not asked again, so it gets as long as a slow probe.
-        let reports = reports_within(cluster, fleet, TIMEOUT_PATIENCE).await;
+        let reports = reports_within(cluster, fleet, CONFIRMATION_TIMEOUT).await;
         let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
         if let Some(verdict) = confirmation.decide(begun.elapsed(), seen, &judge) {
             return verdict;
@@ -183,7 +184,7 @@ pub(crate) async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<Ho
 }
 
 async fn reports_within(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> BTreeMap<HostName, Vec<ProbeReport>> {
-    successes(fleet.ask_all(limit, |name| Some(call::probe(probes(cluster, cluster.host(name)?)))).await)
+    successes(fleet.call_all(limit, |name| Some(call::probe(probes(cluster, cluster.host(name)?)))).await)
 }
 
 /// Removes the hosts one at a time. Safe to repeat after an interruption.
@@ -213,8 +214,8 @@ async fn remove_locked(
     stop: &CancellationToken,
     tell: impl Fn(Note),
 ) -> Result<(), Error> {
-    let stay = keepers(removal.after);
-    let Some(mut state) = newest(facts).cloned() else { return Err(fleet.no_state().into()) };
+    let stay = state_hosts(removal.after);
+    let Some(mut state) = newest(facts).cloned() else { return Err(fleet.missing_state_error().into()) };
     let names = || removal.hosts.iter().map(HostName::to_string);
     state.leaving = names().collect();
     facts::store(fleet, &stay, token, &state).await?;
@@ -223,16 +224,16 @@ async fn remove_locked(
             return Err(Note::new("remove-stopped").with("hosts", names().collect::<Vec<_>>().join(",")).into());
         }
         tell(Note::new("remove-begins").with("host", host));
-        for step in moves(removal.before, host) {
+        for step in removal_actions(removal.before, host) {
             match step {
-                Move::RemoveMember { component, resources } => {
+                RemovalAction::RemoveMember { component, resources } => {
                     remove_member(removal, fleet, host, (token, run), component, resources).await?;
                 }
-                Move::HandOver => {
+                RemovalAction::HandOver => {
                     hand_over(removal, fleet, host, &tell).await?;
                     database::move_sync_replica(removal.before, fleet, host).await?;
                 }
-                Move::Withdraw => {
+                RemovalAction::Withdraw => {
                     let Some(link) = fleet.links.get(host) else { continue };
                     let (cluster, delete_data) = (removal.before.name.clone(), removal.delete_data);
                     link.call(call::withdraw(token, cluster, delete_data), STOP_TIMEOUT).await?;
@@ -242,16 +243,16 @@ async fn remove_locked(
     }
     state.left.extend(std::mem::take(&mut state.leaving));
     if removal.distrusted {
-        external_ca::shut_out(&mut state, removal.before, removal.hosts, removal.lost);
+        external_ca::distrust_hosts(&mut state, removal.before, removal.hosts, removal.lost);
     }
     facts::store(fleet, &stay, token, &state).await
 }
 
 /// Takes the removed hosts off the maintenance list. Otherwise, alerts would wait for hosts that never return.
 async fn end_maintenance(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
-    let listed = maintenance_list::listed(fleet).await;
+    let listed = maintenance_list::entries(fleet).await;
     let others: Vec<_> = listed.iter().filter(|m| !removal.hosts.contains(&m.host.as_str().into())).cloned().collect();
-    if others.len() == listed.len() { Ok(()) } else { maintenance_list::note(fleet, &others).await }
+    if others.len() == listed.len() { Ok(()) } else { maintenance_list::store(fleet, &others).await }
 }
 
 /// If `host` is the primary of a replicated database, performs a switchover.
@@ -268,9 +269,9 @@ pub(crate) async fn hand_over(
     let heir = replicas.successor(host, removal.hosts)?;
     let Some(heir) = heir else { return Ok(()) };
     tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
-    database::order(fleet, host, AgentRequest::Switchover { to: Some(heir.to_string()) }).await?;
+    database::send_command(fleet, host, AgentRequest::Switchover { to: Some(heir.to_string()) }).await?;
     let led = |replies: &BTreeMap<_, _>| Replicas::new(removal.before, replies).primary() == Some(&heir);
-    match database::until(removal.before, fleet, SWITCHOVER_TIMEOUT, led).await {
+    match database::poll_until(removal.before, fleet, SWITCHOVER_TIMEOUT, led).await {
         Some(_) => Ok(()),
         None => Err(Note::new("remove-no-heir").with("host", host).into()),
     }
@@ -293,12 +294,14 @@ async fn remove_member(
         for link in others.iter().filter(|_| !resources.is_empty()).filter_map(|name| fleet.links.get(*name)) {
             let step = format!("{component}/{host}/disconnect");
             // This only avoids a pause, so a failure must not prevent the removal.
-            drop(link.act(removal.before, (token, run), step, resources.clone(), MEMBER_REMOVAL_TIMEOUT).await);
+            drop(
+                link.execute_step(removal.before, (token, run), step, resources.clone(), MEMBER_REMOVAL_TIMEOUT).await,
+            );
         }
     }
     let link = others.iter().find_map(|h| fleet.links.get(*h));
     let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
     let limit = if resources.iter().any(Resource::takes_long) { DRAIN_TIMEOUT } else { MEMBER_REMOVAL_TIMEOUT };
-    link.act(removal.before, (token, run), format!("{component}/{host}/leave"), resources, limit).await?;
+    link.execute_step(removal.before, (token, run), format!("{component}/{host}/leave"), resources, limit).await?;
     Ok(())
 }

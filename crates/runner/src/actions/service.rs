@@ -19,11 +19,11 @@ use wire::{FactQuery, Facts, Note, ProbeReport, Query};
 
 use crate::Error;
 use crate::connection::call;
-use crate::connection::fleet::{Fleet, ask};
+use crate::connection::fleet::{Fleet, call_each};
 use crate::event::{Event, StepOutcome};
 use crate::execution::context::Run;
 use crate::execution::steps::execute;
-use crate::observe::facts::FACTS_LIMIT;
+use crate::observe::facts::FACTS_TIMEOUT;
 use crate::state::journal::Journal;
 use crate::state::lock::{self, RunLockGuard};
 use crate::state::revision;
@@ -41,8 +41,8 @@ pub struct Observed {
 /// A host that does not answer within `limit` counts as unreachable from now on.
 pub async fn observe(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Observed {
     let (facts, reports) = tokio::join!(
-        ask(&fleet.links, limit, |host| Some(call::facts(queries(cluster, host)))),
-        ask(&fleet.links, limit, |host| Some(call::probe(probes(cluster, cluster.host(host)?)))),
+        call_each(&fleet.links, limit, |host| Some(call::facts(queries(cluster, host)))),
+        call_each(&fleet.links, limit, |host| Some(call::probe(probes(cluster, cluster.host(host)?)))),
     );
     let (mut facts, mut reports) = (fleet.require(facts), fleet.require(reports));
     facts.retain(|host, _| fleet.links.contains_key(host));
@@ -102,10 +102,10 @@ pub struct LockedRun {
 impl LockedRun {
     /// `directory` is this machine's directory for the cluster.
     pub async fn begin(cluster: &Cluster, mut fleet: Fleet, directory: &Path, holder: String) -> Result<Self, Error> {
-        let replies = ask(&fleet.links, FACTS_LIMIT, |_| Some(call::facts(vec![]))).await;
+        let replies = call_each(&fleet.links, FACTS_TIMEOUT, |_| Some(call::facts(vec![]))).await;
         let facts = fleet.require(replies);
         lock::require_reachable_majority(cluster, &fleet)?;
-        revision::newest(&facts).ok_or_else(|| fleet.no_state())?;
+        revision::newest(&facts).ok_or_else(|| fleet.missing_state_error())?;
         let journal = Journal::begin(directory, OffsetDateTime::now_utc())?;
         let lock = RunLockGuard::take(cluster, &fleet, &facts, holder, journal.run.clone()).await?;
         Ok(Self { fleet, lock, journal })
@@ -133,7 +133,7 @@ impl LockedRun {
             secrets,
             token,
             journal: Arc::new(journal),
-            keeper: lock.into_renewer(),
+            renewer: lock.into_renewer(),
             hold: None,
             events,
             stop,

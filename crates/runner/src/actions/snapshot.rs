@@ -19,7 +19,7 @@ use crate::connection::call::{self, Call};
 use crate::connection::fleet::{Fleet, comma_separated};
 use crate::connection::link::Link;
 use crate::observe::facts;
-use crate::observe::facts::FACTS_LIMIT;
+use crate::observe::facts::FACTS_TIMEOUT;
 use crate::state::lock::RunLockGuard;
 
 /// For a member to take a snapshot, or for a host to decrypt one from the backup store.
@@ -32,7 +32,7 @@ const STALE_STATE_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
 const CHUNK_SIZE: u64 = 4 << 20;
 
-async fn ask<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {
+async fn call_snapshot<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {
     link.call(call, limit).await.map_err(|note| link.attribute(note))
 }
 
@@ -63,15 +63,15 @@ pub struct Download {
 pub async fn save(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
     let saved = download(link, request, to, path).await;
     // If the connection was lost, a later snapshot deletes the temporary file.
-    let _ = ask(link, call::snapshot_drop(), CHUNK_TIMEOUT).await;
+    let _ = call_snapshot(link, call::snapshot_drop(), CHUNK_TIMEOUT).await;
     saved
 }
 
 async fn download(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
-    let (bytes, warning) = ask(link, call::snapshot_load(request), TAKE_TIMEOUT).await?;
+    let (bytes, warning) = call_snapshot(link, call::snapshot_load(request), TAKE_TIMEOUT).await?;
     let mut at = 0;
     while at < bytes {
-        let data = ask(link, call::snapshot_read(at), CHUNK_TIMEOUT).await?;
+        let data = call_snapshot(link, call::snapshot_read(at), CHUNK_TIMEOUT).await?;
         let piece = STANDARD.decode(data).ok().filter(|piece| !piece.is_empty());
         let piece = piece.ok_or_else(|| Note::new("host-answer").with("host", &link.host))?;
         to.write_all(&piece).map_err(|source| Error::File { what: "cannot write", path: path.into(), source })?;
@@ -81,8 +81,8 @@ async fn download(link: &Link, request: SnapshotRequest, to: &mut File, path: &P
 }
 
 /// Has a host decrypt the CAs that are stored with a Kubernetes snapshot.
-pub async fn authorities(link: &Link, name: String, identity: Secret) -> Result<Option<Secret>, Error> {
-    ask(link, call::snapshot_authorities(name, identity), CHUNK_TIMEOUT).await
+pub async fn decrypt_authorities(link: &Link, name: String, identity: Secret) -> Result<Option<Secret>, Error> {
+    call_snapshot(link, call::snapshot_authorities(name, identity), CHUNK_TIMEOUT).await
 }
 
 /// The state of the group before a restore.
@@ -96,12 +96,12 @@ pub struct Members {
     /// Whether those could form a quorum of their own.
     pub majority_absent: bool,
     /// Unreachable hosts of a component that needs all of its hosts to recover after the restore.
-    pub unheard: Vec<HostName>,
+    pub required_but_unreachable: Vec<HostName>,
 }
 
 pub async fn members(which: ComponentChoice, cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
     let (component, snapshots) = group(which)?;
-    let facts = facts::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+    let facts = facts::collect(cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
     let (with_data, works) = (snapshots.members)(ClusterFacts { cluster, facts: &facts, recover_with: None });
     let members = component.hosts(cluster).into_iter().map(|host| host.name.clone());
     let absent: Vec<_> = members.filter(|host| !facts.contains_key(host)).collect();
@@ -111,7 +111,7 @@ pub async fn members(which: ComponentChoice, cluster: &Cluster, fleet: &mut Flee
         components::all().iter().filter(|c| which.is_none() && c.membership().has_stale_state(view).is_some());
     let hosts = remembering.flat_map(|c| c.hosts(cluster)).map(|host| host.name.clone());
     let unheard = hosts.filter(|host| !facts.contains_key(host)).collect();
-    Ok(Members { facts, works, with_data, absent, majority_absent, unheard })
+    Ok(Members { facts, works, with_data, absent, majority_absent, required_but_unreachable: unheard })
 }
 
 /// The resources to apply on each host, in order.
@@ -134,7 +134,7 @@ pub async fn restore(
     let run = crate::unique::name("snapshot");
     let held = RunLockGuard::take(cluster, fleet, facts, holder, run.clone()).await?;
     let outcome = restore_locked(which, cluster, fleet, &link, (from, then), (held.token, &run)).await;
-    let _ = ask(&link, call::snapshot_drop(), CHUNK_TIMEOUT).await;
+    let _ = call_snapshot(&link, call::snapshot_drop(), CHUNK_TIMEOUT).await;
     held.release().await;
     let view = ClusterFacts { cluster, facts, recover_with: None };
     let all_there = |c: &dyn Component| c.hosts(cluster).iter().all(|host| fleet.links.contains_key(&host.name));
@@ -161,7 +161,7 @@ async fn restore_locked(
     {
         let Some(link) = fleet.links.get(&host) else { continue };
         let step_id = format!("{}/{host}/restore", component.id());
-        let done = link.act(cluster, (token, run), step_id, resources, RESTORE_TIMEOUT).await;
+        let done = link.execute_step(cluster, (token, run), step_id, resources, RESTORE_TIMEOUT).await;
         // The first step only prepares the member, so its failure leaves no partial restore.
         done.map_err(
             |error| if step == 0 { error } else { Note::new("snapshot-cut-off").with("error", error).into() },
@@ -174,7 +174,7 @@ async fn restore_locked(
 async fn wait_while_state_is_stale(cluster: &Cluster, fleet: &mut Fleet) {
     let retry = Retry::new(STALE_STATE_TIMEOUT, POLL_INTERVAL);
     loop {
-        let facts = facts::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+        let facts = facts::collect(cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
         let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
         if components::all().iter().all(|c| c.membership().has_stale_state(view) != Some(true))
             || !retry.pause_async().await
@@ -192,7 +192,8 @@ async fn upload(link: &Link, from: &Path) -> Result<PathBuf, Error> {
         let mut piece = Vec::new();
         (&mut file).take(CHUNK_SIZE).read_to_end(&mut piece).map_err(unreadable)?;
         let last = (piece.len() as u64) < CHUNK_SIZE;
-        let (path, bytes) = ask(link, call::snapshot_write(at, STANDARD.encode(&piece)), CHUNK_TIMEOUT).await?;
+        let (path, bytes) =
+            call_snapshot(link, call::snapshot_write(at, STANDARD.encode(&piece)), CHUNK_TIMEOUT).await?;
         at = bytes;
         if last {
             return Ok(path);

@@ -15,7 +15,7 @@ use crate::connection::call;
 use crate::connection::link::{Link, WeakLink};
 
 /// Recording never fails a command, and delays it by this time at most.
-pub const LIMIT: Duration = Duration::from_secs(2);
+pub const RECORD_TIMEOUT: Duration = Duration::from_secs(2);
 /// The start is written to this many hosts, because their agents may be down, or the command may stop one of them.
 const COPIES: usize = 3;
 
@@ -65,7 +65,7 @@ impl Audit {
         let record = async || {
             let links = self.open_links();
             let request = call::history_append(Event::ActionStarted(self.action.clone())).request;
-            join_all(links.iter().map(|link| link.send(request.clone(), LIMIT))).await;
+            join_all(links.iter().map(|link| link.send(request.clone(), RECORD_TIMEOUT))).await;
         };
         self.started.get_or_init(record).await;
     }

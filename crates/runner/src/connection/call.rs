@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
-use ::backup::Maker;
+use ::backup::BackupCandidate;
 use model::HostName;
 use secret::Secret;
 use wire::database::external::{Rows, Statement};
@@ -17,9 +17,9 @@ use wire::registry::{BootstrapReply, BootstrapRequest, Catalogue, Digest, Genera
 use wire::state::Revision;
 use wire::{AccessGrant, AccessRequest};
 use wire::{
-    Act, BackupReply, BackupRequest, ClusterState, Comparison, FactQuery, Facts, HostRecord, Injection, LockGrant,
+    BackupReply, BackupRequest, ClusterState, Comparison, FactQuery, Facts, HostRecord, Injection, LockGrant,
     LockRequest, Note, Probe, ProbeReport, Reply, Request, Resource, SnapshotReply, SnapshotRequest, StartedRun,
-    StepResult,
+    StepRequest, StepResult,
 };
 
 /// A [`Request`] whose reply has the type `R`. [`Link::call`](crate::connection::link::Link::call) sends it.
@@ -83,7 +83,7 @@ calls! {
     pub lock(request: LockRequest): Lock[request] => Lock(grant) -> LockGrant = grant;
     pub store(token: u64, state: Box<ClusterState>): Store { token, state } => Stored;
     pub begin(token: u64, begun: StartedRun): Begin { token, begun } => Noted;
-    pub act(act: Act): Act[act] => Acted(result) -> StepResult = result;
+    pub act(act: StepRequest): Act[act] => Acted(result) -> StepResult = result;
     pub revert(token: u64, cluster: String, units: Vec<String>): Revert { token, cluster, units } => Noted;
     pub close_connections_to(token: u64, address: IpAddr): HangUp { token, address } => Noted;
     pub addressed(token: u64, generation: u64): Addressed { token, generation } => Noted;
@@ -166,9 +166,9 @@ pub fn facts(queries: Vec<FactQuery>) -> Call<Facts> {
 }
 
 /// See [`BackupRequest::Maker`].
-pub fn backup_maker() -> Call<Maker> {
+pub fn backup_candidate() -> Call<BackupCandidate> {
     backup(BackupRequest::Maker).and_then(|reply| match reply {
-        BackupReply::Maker { serves, writes, behind } => Some(Maker { serves, writes, behind }),
+        BackupReply::Maker { serves, writes, behind } => Some(BackupCandidate { serves, writes, behind }),
         _ => None,
     })
 }

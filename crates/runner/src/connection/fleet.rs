@@ -102,12 +102,12 @@ pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, bi
 
 impl Fleet {
     /// Asks every connected host at the same time. A host that does not answer becomes absent.
-    pub async fn ask_all<R: Send + 'static>(
+    pub async fn call_all<R: Send + 'static>(
         &mut self,
         limit: Duration,
         call: impl Fn(&HostName) -> Option<Call<R>>,
     ) -> Replies<R> {
-        let answers = ask(&self.links, limit, call).await;
+        let answers = call_each(&self.links, limit, call).await;
         self.mark_disconnected(&answers);
         answers
     }
@@ -148,7 +148,7 @@ impl Fleet {
     }
 
     /// The error for a cluster state that no host returned. Only if all hosts answered is the cluster known not to exist.
-    pub fn no_state(&self) -> Note {
+    pub fn missing_state_error(&self) -> Note {
         if self.absent.is_empty() { Note::new("state-none") } else { self.explain(Note::new("state-unreachable")) }
     }
 
@@ -159,7 +159,7 @@ impl Fleet {
 }
 
 /// Asks these hosts at the same time.
-pub async fn ask<R: Send + 'static>(
+pub async fn call_each<R: Send + 'static>(
     links: &BTreeMap<HostName, Link>,
     limit: Duration,
     call: impl Fn(&HostName) -> Option<Call<R>>,
@@ -168,8 +168,8 @@ pub async fn ask<R: Send + 'static>(
     send_all(calls, limit).await
 }
 
-/// Like [`ask`], for calls that derive from the component definitions. Hosts that are not in `cluster` are not asked.
-pub async fn ask_hosts<R: Send + 'static>(
+/// Like [`call_each`], for calls that derive from the component definitions. Hosts that are not in `cluster` are not asked.
+pub async fn call_hosts<R: Send + 'static>(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
     limit: Duration,

@@ -8,7 +8,7 @@ use std::time::Duration;
 use model::{Cluster, HostName};
 use ssh::{HelperPipe, HelperSender, Session};
 use tokio::sync::oneshot;
-use wire::{Act, Envelope, Note, Reply, Request, Resource, code, frame};
+use wire::{Envelope, Note, Reply, Request, Resource, StepRequest, code, frame};
 
 use crate::Error;
 use crate::connection::audit::Audit;
@@ -41,9 +41,9 @@ struct Inner {
     audit: OnceLock<Arc<Audit>>,
     changes: OnceLock<Changes>,
     sender: tokio::sync::Mutex<HelperSender>,
-    waiting: Arc<Mutex<Waiting>>,
+    pending: Arc<Mutex<PendingReplies>>,
     next: AtomicU64,
-    trips: AtomicU64,
+    round_trip_count: AtomicU64,
     /// Bytes of the binary that had to be uploaded first.
     uploaded: Option<u64>,
     // Keeps the connection open.
@@ -59,10 +59,10 @@ impl Drop for Inner {
 }
 
 #[derive(Default)]
-struct Waiting {
+struct PendingReplies {
     replies: HashMap<u64, oneshot::Sender<Reply>>,
     /// Why the link is gone.
-    ended: Option<Note>,
+    close_reason: Option<Note>,
 }
 
 impl Link {
@@ -70,7 +70,7 @@ impl Link {
     pub fn new(host: HostName, session: Session, pipe: HelperPipe) -> Self {
         let uploaded = pipe.uploaded();
         let (sender, mut receiver) = pipe.split();
-        let waiting: Arc<Mutex<Waiting>> = Arc::default();
+        let waiting: Arc<Mutex<PendingReplies>> = Arc::default();
         let for_reader = Arc::clone(&waiting);
         let reader = tokio::spawn(async move {
             let why = loop {
@@ -89,16 +89,16 @@ impl Link {
                 }
             };
             let mut waiting = for_reader.lock().unwrap_or_else(PoisonError::into_inner);
-            waiting.ended = Some(why);
+            waiting.close_reason = Some(why);
             waiting.replies.clear();
         });
         let inner = Inner {
             audit: OnceLock::new(),
             changes: OnceLock::new(),
             sender: tokio::sync::Mutex::new(sender),
-            waiting,
+            pending: waiting,
             next: AtomicU64::new(1),
-            trips: AtomicU64::new(0),
+            round_trip_count: AtomicU64::new(0),
             uploaded,
             reader,
             _session: session,
@@ -108,7 +108,7 @@ impl Link {
 
     /// Requests sent so far.
     pub fn round_trips(&self) -> u64 {
-        self.inner.trips.load(Ordering::Relaxed)
+        self.inner.round_trip_count.load(Ordering::Relaxed)
     }
 
     /// Bytes of the binary that had to be uploaded before the first request. `None` if the host already had it.
@@ -154,32 +154,32 @@ impl Link {
         let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&frame_error(e)))?;
         let (sender, receiver) = oneshot::channel();
         {
-            let mut waiting = self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner);
-            if let Some(why) = &waiting.ended {
+            let mut waiting = self.inner.pending.lock().unwrap_or_else(PoisonError::into_inner);
+            if let Some(why) = &waiting.close_reason {
                 return Err(lost(why));
             }
             waiting.replies.insert(id, sender);
         }
-        self.inner.trips.fetch_add(1, Ordering::Relaxed);
+        self.inner.round_trip_count.fetch_add(1, Ordering::Relaxed);
         let exchange = async {
             self.inner.sender.lock().await.send_parts(head, tail).await.map_err(|e| lost(&e.note()))?;
             receiver.await.map_err(|_| {
-                let waiting = self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner);
-                lost(waiting.ended.as_ref().unwrap_or(&Note::new("ssh-helper-done")))
+                let waiting = self.inner.pending.lock().unwrap_or_else(PoisonError::into_inner);
+                lost(waiting.close_reason.as_ref().unwrap_or(&Note::new("ssh-helper-done")))
             })
         };
         match tokio::time::timeout(limit, exchange).await {
             Ok(Ok(Reply::Refused(note))) => Err(note),
             Ok(outcome) => outcome,
             Err(_) => {
-                self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner).replies.remove(&id);
+                self.inner.pending.lock().unwrap_or_else(PoisonError::into_inner).replies.remove(&id);
                 Err(Note::new(code::HOST_SILENT).with("host", &self.host).with("seconds", limit.as_secs_f32()))
             }
         }
     }
 
     /// Has the host carry out one step that belongs to no plan.
-    pub async fn act(
+    pub async fn execute_step(
         &self,
         cluster: &Cluster,
         (token, run): (u64, &str),
@@ -187,7 +187,7 @@ impl Link {
         resources: Vec<Resource>,
         limit: Duration,
     ) -> Result<(), Error> {
-        let act = Act {
+        let act = StepRequest {
             cluster: cluster.name.clone(),
             run: run.to_owned(),
             step,

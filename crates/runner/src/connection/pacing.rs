@@ -9,9 +9,9 @@ use std::time::Duration;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
-const WIDTH: usize = 24;
+const MAX_CONCURRENT_TASKS: usize = 24;
 
-/// Runs [`WIDTH`] tasks at a time. A slow task gives up its slot and continues, because it may depend on a queued one.
+/// Runs [`MAX_CONCURRENT_TASKS`] tasks at a time. A slow task gives up its slot and continues, because it may depend on a queued one.
 pub(crate) struct Window {
     slots: Semaphore,
     slot_time: Duration,
@@ -29,8 +29,8 @@ impl Window {
 
     /// The last of the tasks starts within `longest_wait`.
     fn new(tasks: usize, slot_time: Duration, longest_wait: Duration) -> Self {
-        let batches = u32::try_from(tasks / WIDTH).unwrap_or(u32::MAX).max(1);
-        Self { slots: Semaphore::new(WIDTH), slot_time: slot_time.min(longest_wait / batches) }
+        let batches = u32::try_from(tasks / MAX_CONCURRENT_TASKS).unwrap_or(u32::MAX).max(1);
+        Self { slots: Semaphore::new(MAX_CONCURRENT_TASKS), slot_time: slot_time.min(longest_wait / batches) }
     }
 
     pub(crate) async fn run<T>(&self, task: impl Future<Output = T>) -> T {
@@ -64,7 +64,7 @@ mod tests {
 
     #[tokio::test]
     async fn only_a_window_of_tasks_runs_at_once() {
-        for (tasks, expected) in [(3, 3), (WIDTH, WIDTH), (200, WIDTH)] {
+        for (tasks, expected) in [(3, 3), (MAX_CONCURRENT_TASKS, MAX_CONCURRENT_TASKS), (200, MAX_CONCURRENT_TASKS)] {
             let (window, running, most) = (Window::new(tasks, LONG, LONG), Cell::new(0), Cell::new(0));
             join_all((0..tasks).map(|_| window.run(counted(&running, &most)))).await;
             assert_eq!(most.get(), expected, "{tasks}");

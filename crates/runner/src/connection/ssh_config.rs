@@ -16,7 +16,7 @@ use wire::Note;
 use crate::Error;
 use crate::connection::targets::{Operator, passphrase};
 
-const RESOLVE_LIMIT: Duration = Duration::from_secs(10);
+const RESOLVE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Completes the targets of `hosts`. Fails if one has no key, and the SSH configuration cannot provide any.
 pub async fn attach(
@@ -67,7 +67,7 @@ impl Local for HostCredentials {
             }
             passphrase(operator.as_mut(), source, key, wrong)
         };
-        keys.any_of(request, &mut ask_passphrase)
+        keys.load_usable(request, &mut ask_passphrase)
     }
 
     fn sudo(&self, may_prompt: bool) -> Result<Sudo, ssh::Error> {
@@ -87,7 +87,7 @@ impl Local for HostCredentials {
     }
 
     fn resolve(&self, name: &str) -> Vec<IpAddr> {
-        net::web::look_up(name, RESOLVE_LIMIT).unwrap_or_default()
+        net::web::look_up(name, RESOLVE_TIMEOUT).unwrap_or_default()
     }
 }
 

@@ -29,18 +29,18 @@ pub fn targets(
     keys: &mut Keys,
     operator: &mut dyn Operator,
 ) -> Result<Vec<Target>, Error> {
-    let mut reading = Reading { home, keys, operator, known: Vec::new() };
+    let mut reading = TargetBuilder { home, keys, operator, known: Vec::new() };
     hosts.iter().map(|host| reading.target(host)).collect()
 }
 
-struct Reading<'a> {
+struct TargetBuilder<'a> {
     home: &'a Path,
     keys: &'a mut Keys,
     operator: &'a mut dyn Operator,
     known: Vec<(SecretSource, Secret)>,
 }
 
-impl Reading<'_> {
+impl TargetBuilder<'_> {
     fn target(&mut self, host: &Host) -> Result<Target, Error> {
         let sudo = match &host.ssh.sudo {
             None => None,
@@ -101,8 +101,8 @@ impl Reading<'_> {
         let operator = &mut *self.operator;
         let mut ask_passphrase = |key: &Path, wrong: usize| passphrase(operator, source, key, wrong);
         Ok(Auth::Keys(match auth {
-            SshAuth::KeyFile(path) => self.keys.named(&expand(path, self.home), &mut ask_passphrase)?,
-            _ => self.keys.default_keys(&expand(Path::new(DEFAULT_SSH_KEY), self.home), &mut ask_passphrase)?,
+            SshAuth::KeyFile(path) => self.keys.load_file(&expand_home(path, self.home), &mut ask_passphrase)?,
+            _ => self.keys.default_keys(&expand_home(Path::new(DEFAULT_SSH_KEY), self.home), &mut ask_passphrase)?,
         }))
     }
 }
@@ -125,6 +125,6 @@ pub(crate) fn passphrase(
 }
 
 /// `~/` at the beginning of a path means the operator's home directory.
-pub fn expand(path: &Path, home: &Path) -> PathBuf {
+pub fn expand_home(path: &Path, home: &Path) -> PathBuf {
     path.strip_prefix("~").map_or_else(|_| path.to_owned(), |rest| home.join(rest))
 }

@@ -6,7 +6,7 @@
 
 use std::path::{Path, PathBuf};
 
-use components::At;
+use components::HostFacts;
 use components::authorities::Phase;
 use model::{Cluster, HostName};
 use time::OffsetDateTime;
@@ -15,7 +15,7 @@ use wire::{ClusterState, Facts, Resource};
 
 use crate::Error;
 use crate::credentials::keyring;
-use crate::state::revision::keepers;
+use crate::state::revision::state_hosts;
 
 /// The CAs of the client-facing servers, if they differ from the cluster's.
 pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&Outside> {
@@ -27,13 +27,13 @@ pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&Outside> {
 
 /// The certificates that a client must trust to reach any server of the cluster.
 pub fn roots(secrets: &ClusterSecrets) -> String {
-    let further = secrets.outside.iter().flat_map(|outside| pki::each(&outside.accepted));
+    let further = secrets.outside.iter().flat_map(|outside| pki::split_certificates(&outside.accepted));
     let further = further.filter(|root| !secrets.root_certificate.contains(root.trim_end()));
     std::iter::once(secrets.root_certificate.as_str()).chain(further).collect()
 }
 
 /// Records whether the next CA rotation keeps the external root (`stays`) or replaces it.
-pub(crate) fn decide(secrets: &mut ClusterSecrets, stays: bool) {
+pub(crate) fn plan_retirement(secrets: &mut ClusterSecrets, stays: bool) {
     if stays && secrets.outside.is_none() {
         let (certificate, key) = (secrets.intermediate_certificate.clone(), secrets.intermediate_key.clone());
         let (root, intermediate) = (secrets.root_certificate.clone(), Authority { certificate, key });
@@ -68,7 +68,7 @@ pub(crate) fn advance(
     root: impl Fn(&str) -> Option<pki::Root>,
     now: OffsetDateTime,
 ) -> Result<(), Error> {
-    let first = pki::first(&outside.accepted).to_owned();
+    let first = pki::first_certificate(&outside.accepted).to_owned();
     match phase {
         Phase::Settled => {
             let Some(root) = root(&outside.root).filter(|_| outside.retirement != Retirement::Due) else {
@@ -81,7 +81,7 @@ pub(crate) fn advance(
         }
         Phase::Announced => {
             let Some(next) = outside.next.take() else { return Ok(()) };
-            outside.accepted = pki::each(&outside.accepted).skip(1).collect::<String>() + &first;
+            outside.accepted = pki::split_certificates(&outside.accepted).skip(1).collect::<String>() + &first;
             outside.intermediate = next;
         }
         Phase::Replaced => outside.accepted = first,
@@ -90,7 +90,7 @@ pub(crate) fn advance(
 }
 
 /// Completes a CA rotation: drops the external CA if it was replaced, or schedules that if a host was lost meanwhile.
-pub(crate) fn settle(outside: &mut Option<Outside>) {
+pub(crate) fn finish_rotation(outside: &mut Option<Outside>) {
     outside.take_if(|outside| outside.retirement == Retirement::Due);
     if let Some(outside) = outside.as_mut().filter(|outside| outside.retirement == Retirement::Deferred) {
         outside.retirement = Retirement::Due;
@@ -99,7 +99,7 @@ pub(crate) fn settle(outside: &mut Option<Outside>) {
 
 /// The root that external clients currently trust.
 pub fn root(secrets: &ClusterSecrets) -> &str {
-    secrets.outside.as_ref().map_or(pki::first(&secrets.root_certificate), |outside| &outside.root)
+    secrets.outside.as_ref().map_or(pki::first_certificate(&secrets.root_certificate), |outside| &outside.root)
 }
 
 /// The expected path of the external root's key, if that key is not in `directory`.
@@ -113,33 +113,34 @@ pub fn required_missing_key(secrets: &ClusterSecrets, directory: &Path) -> Optio
     missing_key(secrets, directory)
 }
 
-fn is_due(state: &ClusterState) -> bool {
+fn is_rotation_pending(state: &ClusterState) -> bool {
     Phase::of(&state.secrets) != Phase::Settled || !state.lost.is_empty()
 }
 
 /// Whether the pending or running CA rotation keeps the external root. `None` if there is no such rotation.
 pub fn pending_rotation_keeps_root(state: &ClusterState) -> Option<bool> {
-    is_due(state)
+    is_rotation_pending(state)
         .then(|| state.secrets.outside.as_ref().is_some_and(|outside| outside.retirement == Retirement::NotPlanned))
 }
 
 /// The `hosts` that store keys with which an attacker could impersonate a client-facing server.
-pub fn trusted_with_keys<'h>(cluster: &Cluster, hosts: &'h [HostName]) -> Vec<&'h HostName> {
-    let (keepers, facts) = (keepers(cluster), Facts::default());
+pub fn hosts_with_server_keys<'h>(cluster: &Cluster, hosts: &'h [HostName]) -> Vec<&'h HostName> {
+    let (state_hosts, facts) = (state_hosts(cluster), Facts::default());
     let serves = |host| {
-        let mut desired = components::on(cluster, host).flat_map(|c| c.desired(At { cluster, host, facts: &facts }));
+        let mut desired =
+            components::on(cluster, host).flat_map(|c| c.desired(HostFacts { cluster, host, facts: &facts }));
         desired.any(|resource| matches!(resource, Resource::Certificate(certificate) if certificate.serves_only))
     };
-    hosts.iter().filter(|name| keepers.contains(name) || cluster.host(name).is_some_and(serves)).collect()
+    hosts.iter().filter(|name| state_hosts.contains(name) || cluster.host(name).is_some_and(serves)).collect()
 }
 
 /// Records that removed hosts must be distrusted. A host that is removed cleanly deletes its keys. A lost host still
 /// has them, so external clients must not trust it either.
-pub fn shut_out(state: &mut ClusterState, before: &Cluster, hosts: &[HostName], lost: bool) {
-    let had_keys = !trusted_with_keys(before, hosts).is_empty();
+pub fn distrust_hosts(state: &mut ClusterState, before: &Cluster, hosts: &[HostName], lost: bool) {
+    let had_keys = !hosts_with_server_keys(before, hosts).is_empty();
     let stays =
         before.has_external_ca_clients() && pending_rotation_keeps_root(state) != Some(false) && !(lost && had_keys);
-    decide(&mut state.secrets, stays);
+    plan_retirement(&mut state.secrets, stays);
     if let Some(outside) = &mut state.secrets.outside {
         outside.exposed |= had_keys;
     }
@@ -153,7 +154,7 @@ mod tests {
     use wire::resource::Certificate;
 
     use super::*;
-    use crate::credentials::rotation::{Renew, renew};
+    use crate::credentials::rotation::{Rotation, rotate};
     use crate::credentials::secrets::{Identities, fill, fill_and_issue, generate};
 
     fn cluster() -> Cluster {
@@ -172,7 +173,7 @@ mod tests {
     fn certificate(name: &str) -> Resource {
         let (cluster, facts) = (&cluster(), &Facts::default());
         let host = &cluster.hosts[0];
-        let mut all = components::on(cluster, host).flat_map(|c| c.desired(At { cluster, host, facts }));
+        let mut all = components::on(cluster, host).flat_map(|c| c.desired(HostFacts { cluster, host, facts }));
         all.find(|resource| matches!(resource, Resource::Certificate(c) if c.name == name)).unwrap()
     }
 
@@ -187,7 +188,7 @@ mod tests {
             unreachable!()
         };
         let chain = shown.issued.unwrap().chain;
-        pki::each(&root)
+        pki::split_certificates(&root)
             .any(|root| pki::needs_renewal(&chain, true, root, &shown.common_name, &shown.subjects, now).is_none())
     }
 
@@ -196,8 +197,8 @@ mod tests {
         let mut steps = vec![first.clone()];
         for _ in 0..3 {
             let (before, mut next) = (steps.last().unwrap(), steps.last().unwrap().clone());
-            let wanted = Renew::Authorities { outside, of_engines: false };
-            renew(&cluster(), &mut next, &wanted, |_| root.cloned(), OffsetDateTime::now_utc()).unwrap();
+            let wanted = Rotation::Authorities { outside, of_engines: false };
+            rotate(&cluster(), &mut next, &wanted, |_| root.cloned(), OffsetDateTime::now_utc()).unwrap();
             for (client, server) in [(before, &next), (&next, before), (&next, &next)] {
                 assert!(accepts(("host", client), ("server", server)));
             }
@@ -228,7 +229,7 @@ mod tests {
     fn only_a_lost_host_with_server_keys_rotates_the_external_root() {
         let stays = |state: &ClusterState, host: &str, lost| {
             let mut state = state.clone();
-            shut_out(&mut state, &cluster(), &[host.into()], lost);
+            distrust_hosts(&mut state, &cluster(), &[host.into()], lost);
             pending_rotation_keeps_root(&state).unwrap()
         };
         let mut state = state().0;
@@ -238,7 +239,7 @@ mod tests {
         // A clean removal does not cancel the root replacement that an earlier loss requires.
         state.lost.push("node2".to_owned());
         for earlier in [false, true, false] {
-            decide(&mut state.secrets, earlier);
+            plan_retirement(&mut state.secrets, earlier);
             assert_eq!(stays(&state, "worker", false), earlier);
         }
     }
@@ -249,12 +250,12 @@ mod tests {
         let first = state.secrets.clone();
         for (done, secrets) in steps(&first, false, Some(&root)).into_iter().enumerate().take(3).skip(1) {
             (state.secrets, state.lost) = (secrets, vec![]);
-            shut_out(&mut state, &cluster(), &["node1".into()], true);
+            distrust_hosts(&mut state, &cluster(), &["node1".into()], true);
             for _ in done..3 {
                 assert_eq!(pending_rotation_keeps_root(&state), Some(false));
                 let (wanted, now) =
-                    (Renew::Authorities { outside: true, of_engines: false }, OffsetDateTime::now_utc());
-                renew(&cluster(), &mut state.secrets, &wanted, |_| None, now).unwrap();
+                    (Rotation::Authorities { outside: true, of_engines: false }, OffsetDateTime::now_utc());
+                rotate(&cluster(), &mut state.secrets, &wanted, |_| None, now).unwrap();
                 assert!(accepts(("host", &first), ("server", &state.secrets)));
             }
             assert_eq!((Phase::of(&state.secrets), pending_rotation_keeps_root(&state)), (Phase::Settled, Some(false)));
@@ -265,7 +266,7 @@ mod tests {
     fn keeping_the_external_root_needs_its_key_after_a_host_with_server_keys_leaves() {
         let (directory, (mut state, root)) = (tempfile::tempdir().unwrap(), state());
         for (host, lacks) in [("worker", false), ("node1", true), ("worker", true)] {
-            shut_out(&mut state, &cluster(), &[host.into()], false);
+            distrust_hosts(&mut state, &cluster(), &[host.into()], false);
             assert_eq!(required_missing_key(&state.secrets, directory.path()).is_some(), lacks, "{host}");
         }
         let replaced = &steps(&state.secrets, false, Some(&root))[3];

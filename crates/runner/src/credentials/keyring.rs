@@ -39,12 +39,12 @@ fn keys(bytes: &[u8]) -> Option<Secret> {
 
 /// Adopts an existing local backup key when a cluster enables backups. The operator's copies of the key stay valid, and
 /// the backups of an earlier cluster of the same name can still be decrypted.
-pub fn take_over(cluster: &Cluster, directory: &Path, secrets: &mut ClusterSecrets) -> Result<(), Error> {
+pub fn adopt_backup_key(cluster: &Cluster, directory: &Path, secrets: &mut ClusterSecrets) -> Result<(), Error> {
     if secrets.backup.is_some() || cluster.backup_destination().is_none() {
         return Ok(());
     }
     if let Some(identity) = read(&directory.join(BACKUP_KEY))?.as_deref().and_then(keys) {
-        let identity = backup::seal::only(&identity).unwrap_or(identity);
+        let identity = backup::seal::first_identity(&identity).unwrap_or(identity);
         let backup = BackupSecrets { identity, cluster: None, inherited: true, access_key: None, secret_key: None };
         secrets.backup = Some(backup);
     }
@@ -92,7 +92,7 @@ pub fn save_root(
 }
 
 /// Saves the root that clients must trust, unless [`ROOT_CERTIFICATE`] has it. That file stays paired with its key.
-pub(crate) fn keep_client_root(directory: &Path, certificate: &str) -> Result<(), Error> {
+pub(crate) fn save_client_root(directory: &Path, certificate: &str) -> Result<(), Error> {
     let has_it = |path: &Path| fs::read_to_string(path).is_ok_and(|text| text.contains(certificate.trim()));
     let path = directory.join(CURRENT_ROOT);
     if has_it(&directory.join(ROOT_CERTIFICATE)) {
@@ -108,21 +108,22 @@ pub(crate) fn keep_client_root(directory: &Path, certificate: &str) -> Result<()
 /// The root CA with this certificate, if its key is in the directory. Renamed keys are searched too.
 pub fn root(directory: &Path, certificate: &str) -> Option<pki::Root> {
     let keys = key_files(directory, "root-ca").into_iter().filter_map(|path| fs::read_to_string(path).ok());
-    let key = keys.map(Secret::new).find(|key| pki::fits(certificate, key))?;
+    let key = keys.map(Secret::new).find(|key| pki::key_matches(certificate, key))?;
     Some(pki::Root { certificate: certificate.to_owned(), key })
 }
 
 /// Warns if this machine has a root key, but none for the `trusted` roots: another machine has rotated the CAs.
-pub(crate) fn outdated_root(directory: &Path, trusted: &str) -> Option<Note> {
+pub(crate) fn outdated_root_warning(directory: &Path, trusted: &str) -> Option<Note> {
     let path = directory.join(ROOT_KEY);
-    let outdated = path.exists() && pki::each(trusted).all(|certificate| root(directory, certificate).is_none());
+    let outdated =
+        path.exists() && pki::split_certificates(trusted).all(|certificate| root(directory, certificate).is_none());
     outdated.then(|| Note::new("key-root-outdated").with("path", path.display()))
 }
 
 /// The path at which the key of this root is or should be: next to the certificate file that was saved with it.
 pub fn root_key_file(directory: &Path, certificate: &str) -> PathBuf {
     let is_its = |path: &PathBuf| {
-        let made_with = |text: String| pki::each(&text).last().is_some_and(|last| last == certificate);
+        let made_with = |text: String| pki::split_certificates(&text).last().is_some_and(|last| last == certificate);
         path.extension().is_some_and(|kind| kind == "crt") && fs::read_to_string(path).is_ok_and(made_with)
     };
     let mut files = fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
@@ -140,7 +141,7 @@ fn set_aside(paths: &[&Path], now: OffsetDateTime) -> Result<Vec<PathBuf>, Error
     for path in paths.iter().filter(|p| p.symlink_metadata().is_ok()) {
         let part = |part: Option<&std::ffi::OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
         let (stem, kind) = (part(path.file_stem()), part(path.extension()));
-        let stamp = backup::stamp(now.unix_timestamp());
+        let stamp = backup::format_timestamp(now.unix_timestamp());
         let free = |n: u32| {
             let number = if n == 0 { String::new() } else { format!("-{n}") };
             path.with_file_name(format!("{stem}-until-{stamp}{number}.{kind}"))
@@ -194,14 +195,14 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join(BACKUP_KEY);
         let mut fresh = secrets();
-        take_over(&cluster(), directory.path(), &mut fresh).unwrap();
+        adopt_backup_key(&cluster(), directory.path(), &mut fresh).unwrap();
         assert!(fresh.backup.is_none(), "there is none to take over");
         let old = backup::seal::new_identity();
         // A key with the operator's comment, as Notepad saves it: UTF-16 with CRLF.
         let text = format!("# production\r\n{}\r\n", old.expose());
         let saved: Vec<u8> = [0xfeffu16].into_iter().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect();
         fs::write(&path, &saved).unwrap();
-        take_over(&cluster(), directory.path(), &mut fresh).unwrap();
+        adopt_backup_key(&cluster(), directory.path(), &mut fresh).unwrap();
         crate::credentials::secrets::complete(&cluster(), &mut fresh, &Default::default());
         let taken = fresh.backup.unwrap();
         assert!(taken.inherited && taken.identity.expose() == old.expose() && taken.cluster.is_some());
@@ -261,10 +262,10 @@ mod tests {
         for expected in ["key-made-backup", "key-rotated-backup", "key-rotated-backup"] {
             let notes = save_backup_key(directory.path(), secrets.backup.as_ref().unwrap(), NOW).unwrap();
             assert_eq!(notes.iter().map(|note| &note.code).collect::<Vec<_>>(), [expected]);
-            crate::credentials::rotation::renew(
+            crate::credentials::rotation::rotate(
                 &cluster(),
                 &mut secrets,
-                &crate::credentials::rotation::Renew::BackupKey,
+                &crate::credentials::rotation::Rotation::BackupKey,
                 |_| None,
                 NOW,
             )
@@ -276,7 +277,7 @@ mod tests {
     fn a_root_key_is_outdated_once_the_cluster_stops_trusting_it() {
         let directory = tempfile::tempdir().unwrap();
         let [old, new] = [(); 2].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
-        let warns = |trusted: &str| outdated_root(directory.path(), trusted).is_some();
+        let warns = |trusted: &str| outdated_root_warning(directory.path(), trusted).is_some();
         assert!(!warns(&new.certificate), "this machine never had a key");
         save_root(directory.path(), &old, None, NOW).unwrap();
         assert!(!warns(&old.certificate) && !warns(&(new.certificate.clone() + &old.certificate)));
@@ -292,7 +293,7 @@ mod tests {
         let [old, new] = [(); 2].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
         let text = |name: &str| fs::read_to_string(directory.join(name)).unwrap();
         let check = |current: &pki::Root, name: &str| {
-            keep_client_root(directory, &current.certificate).unwrap();
+            save_client_root(directory, &current.certificate).unwrap();
             assert_eq!(directory.join(CURRENT_ROOT).exists(), name == CURRENT_ROOT);
             assert_eq!(text(name), current.certificate);
         };

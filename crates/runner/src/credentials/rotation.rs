@@ -20,7 +20,7 @@ use crate::credentials::external_ca;
 
 /// The secrets that a run rotates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum Renew {
+pub enum Rotation {
     #[default]
     Nothing,
     /// The passwords of these accounts.
@@ -36,25 +36,25 @@ pub enum Renew {
     /// knew.
     Authorities { outside: bool, of_engines: bool },
     /// Repeats the current phase on the hosts that have not completed it.
-    AsBegun,
+    RepeatPhase,
 }
 
-impl Renew {
+impl Rotation {
     /// Whether the run is one of the three phases of a CA rotation.
     pub fn is_ca_rotation(&self) -> bool {
-        matches!(self, Self::Authorities { .. } | Self::AsBegun)
+        matches!(self, Self::Authorities { .. } | Self::RepeatPhase)
     }
 }
 
 /// The reminder of a CA rotation that is pending or in progress.
-pub fn owed(state: &ClusterState) -> Option<Note> {
+pub fn pending_rotation_note(state: &ClusterState) -> Option<Note> {
     let outside = match external_ca::pending_rotation_keeps_root(state)? {
         true => "stays",
         false if model::parse(&state.file).is_ok_and(|cluster| cluster.has_external_ca_clients()) => "goes",
         false => "other",
     };
     let note = match Phase::of(&state.secrets) {
-        Phase::Settled => Note::new(code::AUTHORITY_OWED).with("hosts", state.lost.join(", ")),
+        Phase::Settled => Note::new(code::CA_ROTATION_PENDING).with("hosts", state.lost.join(", ")),
         Phase::Announced | Phase::Replaced => Note::new("authority-under-way"),
     };
     Some(note.with("outside", outside))
@@ -66,7 +66,7 @@ pub fn incomplete_key_rotation(cluster: &Cluster, secrets: &ClusterSecrets) -> O
 }
 
 /// The names of the passwords that can be recreated: the file asks for them, and the operator does not give them.
-pub fn generated(cluster: &Cluster, given: &BTreeSet<String>) -> Vec<String> {
+pub fn generated_password_names(cluster: &Cluster, given: &BTreeSet<String>) -> Vec<String> {
     let own = cluster.database.iter().filter(|d| !matches!(d.mode, DatabaseMode::External { .. }));
     let accounts = own.flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(cluster));
     let names = accounts.map(str::to_owned).chain(cluster.service_secrets().map(|(name, _)| name));
@@ -76,16 +76,16 @@ pub fn generated(cluster: &Cluster, given: &BTreeSet<String>) -> Vec<String> {
 
 /// Rotates the `wanted` secrets. `root` looks up the key for a root certificate. Returns any new root, whose key must
 /// be saved before a host trusts it.
-pub fn renew(
+pub fn rotate(
     cluster: &Cluster,
     secrets: &mut ClusterSecrets,
-    wanted: &Renew,
+    wanted: &Rotation,
     root: impl Fn(&str) -> Option<pki::Root>,
     now: OffsetDateTime,
 ) -> Result<Option<pki::Root>, Error> {
     match wanted {
-        Renew::Nothing | Renew::AsBegun => Ok(None),
-        Renew::Passwords(accounts) => {
+        Rotation::Nothing | Rotation::RepeatPhase => Ok(None),
+        Rotation::Passwords(accounts) => {
             if let Some(unknown) = accounts.iter().find(|account| !secrets.passwords.contains_key(*account)) {
                 let known = secrets.passwords.keys().cloned().collect::<Vec<_>>().join(", ");
                 return Err(Note::new(code::SECRET_UNKNOWN).with("name", unknown).with("known", known).into());
@@ -98,27 +98,27 @@ pub fn renew(
             secrets.passwords.retain(|account, _| !accounts.contains(account));
             Ok(None)
         }
-        Renew::BackupKey => {
+        Rotation::BackupKey => {
             let backup = secrets.backup.as_mut().ok_or_else(|| Note::new("backup-not-asked-for"))?;
             // New backups are encrypted to the first key. The older keys stay to decrypt existing backups.
             let keys = format!("{}\n{}\n", backup::seal::new_identity().expose(), backup.identity.expose().trim_end());
             backup.identity = Secret::new(keys);
             Ok(None)
         }
-        Renew::EncryptionKey => {
+        Rotation::EncryptionKey => {
             for own in authorities::all() {
                 (own.add_encryption_key)(secrets);
             }
             Ok(None)
         }
-        Renew::RetireEncryptionKeys { in_use } => {
+        Rotation::RetireEncryptionKeys { in_use } => {
             authorities::all().try_for_each(|own| (own.retire_encryption_keys)(secrets, in_use))?;
             Ok(None)
         }
-        Renew::Authorities { outside, of_engines } => {
+        Rotation::Authorities { outside, of_engines } => {
             let phase = Phase::of(secrets);
             if phase == Phase::Settled {
-                external_ca::decide(secrets, !outside && cluster.has_external_ca_clients());
+                external_ca::plan_retirement(secrets, !outside && cluster.has_external_ca_clients());
                 authorities::expose(secrets, |own| if *of_engines { own.names } else { &[] });
             }
             if let Some(outside) = &mut secrets.outside {
@@ -132,7 +132,7 @@ pub fn renew(
 
 fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<Option<pki::Root>, Error> {
     let ended = |text: &str| format!("{}\n", text.trim_end());
-    let first = ended(pki::first(&secrets.root_certificate));
+    let first = ended(pki::first_certificate(&secrets.root_certificate));
     secrets.forgetting = Phase::of(secrets) == Phase::Replaced;
     match Phase::of(secrets) {
         Phase::Settled => {
@@ -152,7 +152,7 @@ fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> 
         }
         Phase::Replaced => {
             secrets.root_certificate = first;
-            external_ca::settle(&mut secrets.outside);
+            external_ca::finish_rotation(&mut secrets.outside);
         }
     }
     Ok(None)
@@ -200,9 +200,9 @@ mod tests {
 
     #[test]
     fn provided_passwords_are_not_generated() {
-        assert_eq!(generated(&cluster(), &BTreeSet::new()), ["platform"]);
+        assert_eq!(generated_password_names(&cluster(), &BTreeSet::new()), ["platform"]);
         let given = BTreeSet::from(["platform".to_owned()]);
-        assert_eq!(generated(&cluster(), &given), [""; 0]);
+        assert_eq!(generated_password_names(&cluster(), &given), [""; 0]);
     }
 
     fn cluster() -> Cluster {
@@ -215,7 +215,7 @@ mod tests {
             pki::Intermediate { certificate: of.intermediate_certificate.clone(), key: of.intermediate_key.clone() };
         let subjects = ["node1".to_owned()];
         let issued = pki::issue(&intermediate, "node1.demo", &subjects, now).unwrap();
-        pki::each(&by.root_certificate)
+        pki::split_certificates(&by.root_certificate)
             .any(|root| pki::needs_renewal(&issued.chain, true, root, "node1.demo", &subjects, now).is_none())
     }
 
@@ -229,7 +229,7 @@ mod tests {
         for expected in [Phase::Announced, Phase::Replaced, Phase::Settled] {
             let mut next = steps.last().unwrap().clone();
             made.extend(
-                renew(&cluster, &mut next, &Renew::Authorities { outside: true, of_engines: false }, |_| None, now)
+                rotate(&cluster, &mut next, &Rotation::Authorities { outside: true, of_engines: false }, |_| None, now)
                     .unwrap(),
             );
             assert_eq!(Phase::of(&next), expected);
@@ -264,7 +264,7 @@ mod tests {
     fn an_expiring_external_intermediate_is_renewed_with_the_same_key() {
         let (cluster, begun) = (cluster(), OffsetDateTime::now_utc());
         let (mut former, root) = generate(&cluster, begun).unwrap();
-        external_ca::decide(&mut former, true);
+        external_ca::plan_retirement(&mut former, true);
         let later = begun + Duration::days(365 * 4);
         let mut secrets = ClusterSecrets { outside: former.outside.clone(), ..generate(&cluster, later).unwrap().0 };
         assert_eq!(
@@ -274,7 +274,7 @@ mod tests {
         let find_root = |certificate: &str| (certificate == root.certificate).then(|| root.clone());
         assert_eq!(renew_intermediates("demo", &mut secrets, find_root, later), None);
         let [before, after] = [former, secrets].map(|secrets| secrets.outside.unwrap().intermediate);
-        assert!(before.certificate != after.certificate && pki::fits(&after.certificate, &before.key));
+        assert!(before.certificate != after.certificate && pki::key_matches(&after.certificate, &before.key));
     }
 
     #[test]
@@ -284,7 +284,10 @@ mod tests {
         let with_backups = model::parse(&file.replace("single: {}", backup)).unwrap();
         let now = OffsetDateTime::now_utc();
         let (mut secrets, _) = generate(&with_backups, now).unwrap();
-        assert!(renew(&with_backups, &mut secrets, &Renew::BackupKey, |_| None, now).is_err(), "there are none yet");
+        assert!(
+            rotate(&with_backups, &mut secrets, &Rotation::BackupKey, |_| None, now).is_err(),
+            "there are none yet"
+        );
         crate::credentials::secrets::complete(&with_backups, &mut secrets, &Default::default());
         let mut recipients = vec![];
         for _ in 0..3 {
@@ -292,7 +295,7 @@ mod tests {
             recipients.insert(0, backup::seal::recipient(&keys).unwrap());
             let each = keys.expose().lines().map(|key| backup::seal::recipient(&Secret::new(key.to_owned())).unwrap());
             assert_eq!(each.collect::<Vec<_>>(), recipients);
-            renew(&with_backups, &mut secrets, &Renew::BackupKey, |_| None, now).unwrap();
+            rotate(&with_backups, &mut secrets, &Rotation::BackupKey, |_| None, now).unwrap();
         }
     }
 
@@ -302,9 +305,9 @@ mod tests {
         let (mut secrets, _) = generate(&cluster, now).unwrap();
         crate::credentials::secrets::complete(&cluster, &mut secrets, &Default::default());
         let before = secrets.passwords["platform"].clone();
-        let wanted = |name: &str| Renew::Passwords(vec![name.to_owned()]);
-        assert!(renew(&cluster, &mut secrets, &wanted("nobody"), |_| None, now).is_err());
-        renew(&cluster, &mut secrets, &wanted("platform"), |_| None, now).unwrap();
+        let wanted = |name: &str| Rotation::Passwords(vec![name.to_owned()]);
+        assert!(rotate(&cluster, &mut secrets, &wanted("nobody"), |_| None, now).is_err());
+        rotate(&cluster, &mut secrets, &wanted("platform"), |_| None, now).unwrap();
         crate::credentials::secrets::complete(&cluster, &mut secrets, &Default::default());
         assert_ne!(secrets.passwords["platform"].expose(), before.expose());
     }

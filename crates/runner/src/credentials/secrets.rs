@@ -11,7 +11,7 @@ use secret::Secret;
 use time::OffsetDateTime;
 use wire::backup::Credentials;
 use wire::resource::Certificate;
-use wire::service::Piece;
+use wire::service::SecretPiece;
 use wire::state::{BackupSecrets, ClusterSecrets};
 use wire::{FactQuery, Note, Resource, SqlAuth};
 
@@ -166,7 +166,7 @@ fn credentials(secrets: &ClusterSecrets) -> Option<Credentials> {
     let backup = secrets.backup.as_ref()?;
     Some(Credentials {
         recipient: backup::seal::recipient(&backup.identity).ok()?,
-        seal: backup::seal::seal(&backup.identity).ok()?,
+        seal: backup::seal::derive_mac_key(&backup.identity).ok()?,
         cluster: backup.cluster.clone(),
         inherited: backup.inherited,
         access_key: backup.access_key.clone(),
@@ -214,9 +214,9 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
         }
         Resource::BackupCredentials { credentials: filled, .. } => *filled = credentials(secrets),
         Resource::SecretFile { pieces, value, .. } if !pieces.is_empty() => {
-            let text = |piece: &Piece| match piece {
-                Piece::Text(text) => Some(text.clone()),
-                Piece::Secret(name, escape) => Some(escape.of(secrets.passwords.get(name)?.expose())),
+            let text = |piece: &SecretPiece| match piece {
+                SecretPiece::Text(text) => Some(text.clone()),
+                SecretPiece::Secret(name, escape) => Some(escape.of(secrets.passwords.get(name)?.expose())),
             };
             *value = pieces.iter().map(text).collect::<Option<String>>().map(Secret::new);
         }
@@ -248,7 +248,7 @@ pub fn fill_and_issue(
     now: OffsetDateTime,
 ) -> Result<Resource, Note> {
     let mut filled = fill(resource, secrets);
-    filled.identify(|name| identities.of(name));
+    filled.assign_uuids(|name| identities.of(name));
     authorities::all().try_for_each(|own| (own.issue)(&mut filled, secrets, now))?;
     if let Resource::Certificate(certificate @ Certificate { authority: None, .. }) = &mut filled {
         let (chain, key) = match external_ca::issuer(secrets).filter(|_| certificate.serves_only) {

@@ -15,13 +15,13 @@ use wire::{FactQuery, Facts, Note, query};
 
 use crate::Error;
 use crate::connection::call;
-use crate::connection::fleet::{Fleet, ask_hosts, comma_separated, successes};
+use crate::connection::fleet::{Fleet, call_hosts, comma_separated, successes};
 use crate::connection::link::Link;
 use crate::credentials::secrets;
 use crate::execution::options::ApplyOptions;
 use crate::images::engines::Source;
 use crate::observe::facts;
-use crate::observe::facts::{Answers, FACTS_LIMIT};
+use crate::observe::facts::{FACTS_TIMEOUT, FactReplies};
 
 /// The delay before the hosts are observed a second time to confirm a refusal.
 const RECHECK_DELAY: Duration = Duration::from_secs(3);
@@ -37,9 +37,9 @@ pub async fn require_ready(
 ) -> Result<(), Error> {
     let answers = match early_preflight.join_next().await {
         Some(Ok(answers)) => answers,
-        _ => ask_preflight(cluster, &fleet.links, passwords, &all_hosts(cluster)).await,
+        _ => query_preflight(cluster, &fleet.links, passwords, &all_hosts(cluster)).await,
     };
-    match preflight_errors(cluster, &facts::told(fleet, answers).facts, clocks) {
+    match preflight_errors(cluster, &facts::from_replies(fleet, answers).facts, clocks) {
         none if none.is_empty() => Ok(()),
         findings => Err(Error::NotReady(findings)),
     }
@@ -47,14 +47,14 @@ pub async fn require_ready(
 
 /// Preflight queries that were sent before it is known whether the run bootstraps a cluster.
 /// Holds at most one task. Dropping it aborts the task, which would otherwise keep the connections open.
-pub type EarlyPreflight = JoinSet<Answers>;
+pub type EarlyPreflight = JoinSet<FactReplies>;
 
 /// Detecting a virtual IP conflict takes a second. Hosts that needed an upload of the binary are most likely new, so
 /// their preflight runs in parallel with the other queries.
 pub fn start_early_preflight(cluster: &Cluster, fleet: &Fleet, passwords: &BTreeMap<String, Secret>) -> EarlyPreflight {
     let new = !fleet.links.is_empty() && fleet.links.values().all(|link| link.uploaded().is_some());
     let (cluster, links, passwords) = (cluster.clone(), fleet.links.clone(), passwords.clone());
-    new.then_some(async move { ask_preflight(&cluster, &links, &passwords, &all_hosts(&cluster)).await })
+    new.then_some(async move { query_preflight(&cluster, &links, &passwords, &all_hosts(&cluster)).await })
         .into_iter()
         .collect()
 }
@@ -80,7 +80,7 @@ pub async fn check_engine_source(
         _ => return Ok(BTreeSet::new()),
     };
     let queries = |host: &model::Host| preflight::offer(cluster, host).into_iter().collect();
-    let found = facts::facts(cluster, fleet, FACTS_LIMIT, queries).await;
+    let found = facts::collect(cluster, fleet, FACTS_TIMEOUT, queries).await;
     let mut notes = BTreeSet::new();
     let hosts = cluster.hosts.iter().filter_map(|h| Some((h, found.facts.get(&h.name)?)));
     // The packages of a new host have opened no data.
@@ -97,19 +97,19 @@ pub async fn check_engine_source(
 }
 
 /// Sends the preflight queries to `hosts`.
-async fn ask_preflight(
+async fn query_preflight(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
     passwords: &BTreeMap<String, Secret>,
     hosts: &[HostName],
-) -> Answers {
+) -> FactReplies {
     let queries = |host: &model::Host| {
         // The other hosts report only their versions, because new hosts must not be older.
         let versions = || preflight::offer(cluster, host).into_iter().collect();
         let asked = if hosts.contains(&host.name) { preflight::queries(cluster, host) } else { versions() };
         asked.into_iter().map(|l| secrets::fill_query(l, passwords)).collect::<Vec<_>>()
     };
-    facts::ask_facts(cluster, links, FACTS_LIMIT, queries).await
+    facts::request_facts(cluster, links, FACTS_TIMEOUT, queries).await
 }
 
 fn preflight_errors(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, clocks: &facts::FleetFacts) -> Vec<Finding> {
@@ -120,11 +120,11 @@ fn preflight_errors(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, clocks
 
 /// The preflight errors of these new hosts, for use before another host is removed in their favour. It does not matter
 /// that their engines' groups would refuse them now: the old member has yet to leave.
-pub async fn keeps_out(options: &ApplyOptions, fleet: &mut Fleet, hosts: &[HostName]) -> Vec<Finding> {
+pub async fn new_host_errors(options: &ApplyOptions, fleet: &mut Fleet, hosts: &[HostName]) -> Vec<Finding> {
     let cluster = &options.cluster;
-    let seen = facts::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
-    let answers = ask_preflight(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
-    let view = ClusterFacts { cluster, facts: &facts::told(fleet, answers).facts, recover_with: None };
+    let seen = facts::collect(cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await;
+    let answers = query_preflight(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
+    let view = ClusterFacts { cluster, facts: &facts::from_replies(fleet, answers).facts, recover_with: None };
     let mut findings = new_host_findings(hosts, view, &seen, &Selection::default());
     let gap = crate::actions::registry::served_gaps(cluster, fleet, &seen.facts, hosts).await.binaries;
     findings.extend(gap.map(|note| Finding { severity: preflight::Severity::Error, host: None, note }));
@@ -143,13 +143,15 @@ fn new_host_findings(
         f.host.as_ref().is_some_and(|host| hosts.contains(host))
             && f.note.code.starts_with(wire::code::PREFLIGHT_PREFIX)
     });
-    if findings.is_empty() { preflight::refused_on(view, hosts, of) } else { findings }
+    if findings.is_empty() { preflight::host_refusals(view, hosts, of) } else { findings }
 }
 
 /// Fails if the run cannot start because hosts are unreachable. This precedes the checks of the components, which would
 /// report the consequences instead, and advise recovery.
 pub fn require_reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
-    if matches!(options.renew, crate::credentials::rotation::Renew::Authorities { .. }) && !fleet.absent.is_empty() {
+    if matches!(options.rotation, crate::credentials::rotation::Rotation::Authorities { .. })
+        && !fleet.absent.is_empty()
+    {
         let hosts = comma_separated(fleet.absent.keys());
         return Err(fleet.explain(Note::new("authority-needs-all").with("hosts", hosts)));
     }
@@ -169,7 +171,7 @@ pub async fn fault_warnings(cluster: &Cluster, fleet: &Fleet) -> Vec<Note> {
             components::on(cluster, host).flat_map(|c| c.monitoring().plan_probes(cluster, host)).collect();
         (!probes.is_empty()).then(|| call::probe(probes))
     };
-    let reports = successes(ask_hosts(cluster, &fleet.links, FACTS_LIMIT, request).await);
+    let reports = successes(call_hosts(cluster, &fleet.links, FACTS_TIMEOUT, request).await);
     components::all().iter().filter_map(|c| c.monitoring().plan_warning(&reports)).collect()
 }
 
@@ -185,8 +187,9 @@ pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> 
             queries.retain(|query| !matches!(query, FactQuery::Offered(_)));
         }
         let link = fleet.links.get(&step.host).filter(|_| !queries.is_empty())?;
-        let facts = link.call(call::facts(queries), FACTS_LIMIT).await.ok()?;
-        let findings = component.preflight().host_findings(components::At { cluster, host, facts: &facts }).into_iter();
+        let facts = link.call(call::facts(queries), FACTS_TIMEOUT).await.ok()?;
+        let findings =
+            component.preflight().host_findings(components::HostFacts { cluster, host, facts: &facts }).into_iter();
         let notes =
             findings.map(|found| Note::new("plan-on-host").with("host", &host.name).with_note("warning", &found.note));
         Some(notes.collect::<Vec<_>>())
@@ -205,13 +208,13 @@ async fn require_removed_hosts_down(
     survivor: &HostName,
     facts: &BTreeMap<HostName, Facts>,
 ) -> Result<(), Error> {
-    let left = preflight::left(cluster, facts);
+    let left = preflight::removed_hosts(cluster, facts);
     if left.is_empty() {
         return Ok(());
     }
     let asks = || left.iter().map(|host| query::answers(host.address).into()).collect();
     let queries = |host: &model::Host| if host.name == *survivor { asks() } else { vec![] };
-    let found = facts::facts(cluster, fleet, FACTS_LIMIT, queries).await;
+    let found = facts::collect(cluster, fleet, FACTS_TIMEOUT, queries).await;
     let answers = |host: &model::Host| found.facts.get(survivor)?.get(&query::answers(host.address))?.as_ref();
     match left.iter().find(|host| answers(host).is_some()) {
         Some(host) => {
@@ -235,19 +238,19 @@ pub async fn check_feasible(
     let refusals = |facts: &BTreeMap<HostName, Facts>| {
         preflight::refusals(&options.cluster, facts, options.recover_with.as_ref(), &options.selection)
     };
-    let of_new = preflight::of_new(&options.cluster, &fleet_facts.facts);
+    let of_new = preflight::conflict_queries(&options.cluster, &fleet_facts.facts);
     if !of_new.is_empty() {
         let queries = |host: &model::Host| of_new.get(&host.name).cloned().unwrap_or_default();
         let mut asked = fleet.links.clone();
         asked.retain(|host, _| of_new.contains_key(host));
-        let answers = facts::ask_facts(&options.cluster, &asked, FACTS_LIMIT, queries).await;
+        let answers = facts::request_facts(&options.cluster, &asked, FACTS_TIMEOUT, queries).await;
         let mut facts = fleet_facts.facts.clone();
-        facts.extend(facts::told(fleet, answers).facts);
-        let mut taken = preflight::taken(&options.cluster, &facts);
+        facts.extend(facts::from_replies(fleet, answers).facts);
+        let mut taken = preflight::address_conflicts(&options.cluster, &facts);
         if taken.is_empty() {
             let view =
                 ClusterFacts { cluster: &options.cluster, facts: &facts, recover_with: options.recover_with.as_ref() };
-            taken = preflight::refused_on(view, &Vec::from_iter(of_new.into_keys()), &options.selection);
+            taken = preflight::host_refusals(view, &Vec::from_iter(of_new.into_keys()), &options.selection);
         }
         if !taken.is_empty() {
             return Err(Error::NotReady(taken));
@@ -257,10 +260,10 @@ pub async fn check_feasible(
         require_removed_hosts_down(&options.cluster, fleet, survivor, &fleet_facts.facts).await?;
     }
     let mut notes = Vec::from_iter(check_engine_source(options, fleet, &fleet_facts.facts).await?);
-    let newcomers = preflight::newcomers(&options.cluster, &fleet_facts.facts);
+    let newcomers = preflight::undeployed_hosts(&options.cluster, &fleet_facts.facts);
     if !newcomers.is_empty() {
-        let answers = ask_preflight(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;
-        let facts = &facts::told(fleet, answers).facts;
+        let answers = query_preflight(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;
+        let facts = &facts::from_replies(fleet, answers).facts;
         let view = ClusterFacts { cluster: &options.cluster, facts, recover_with: options.recover_with.as_ref() };
         let findings = new_host_findings(&newcomers, view, fleet_facts, &options.selection);
         if !findings.is_empty() {
@@ -275,15 +278,15 @@ pub async fn check_feasible(
         return Ok(notes);
     }
     tokio::time::sleep(RECHECK_DELAY).await;
-    *fleet_facts = facts::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
+    *fleet_facts = facts::collect(&options.cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await;
     match refusals(&fleet_facts.facts) {
         none if none.is_empty() => Ok(notes),
-        refusals => Err(not_ready(refusals, fleet)),
+        refusals => Err(preflight_error(refusals, fleet)),
     }
 }
 
 /// Refuses a run, and adds the root cause to the first finding that follows from an unreachable host.
-pub fn not_ready(mut findings: Vec<Finding>, fleet: &Fleet) -> Error {
+pub fn preflight_error(mut findings: Vec<Finding>, fleet: &Fleet) -> Error {
     let follows = |finding: &&mut Finding| {
         finding.note.args.contains_key("absent")
             || finding.host.as_ref().is_some_and(|host| fleet.absent.contains_key(host))
@@ -294,7 +297,7 @@ pub fn not_ready(mut findings: Vec<Finding>, fleet: &Fleet) -> Error {
     Error::NotReady(findings)
 }
 
-pub fn checked(plan: &Plan) -> Result<(), Error> {
+pub fn validate_plan(plan: &Plan) -> Result<(), Error> {
     let flaws = check::check(plan);
     if flaws.is_empty() {
         return Ok(());

@@ -19,29 +19,31 @@ use wire::{ClusterState, Facts, LockRequest, Note, code};
 use crate::Error;
 use crate::actions::maintenance;
 use crate::connection::fleet::Fleet;
-use crate::credentials::rotation::{Phase, owed};
+use crate::credentials::rotation::{Phase, pending_rotation_note};
 use crate::credentials::secrets;
 use crate::event::{Event, StepOutcome};
-pub use crate::execution::admission::checked;
+pub use crate::execution::admission::validate_plan;
 use crate::execution::admission::{
     check_feasible, fault_warnings, require_reachable, require_ready, rollout_warnings, start_early_preflight,
 };
-use crate::execution::commit::{Intended, commit, intended};
+use crate::execution::commit::{DesiredState, commit, desired_state};
 use crate::execution::context::Run;
-pub use crate::execution::options::{ApplyOptions, tell};
-use crate::execution::passes::{Passes, selected};
+pub use crate::execution::options::{ApplyOptions, emit_notes};
+use crate::execution::passes::{Passes, select_steps};
 use crate::execution::recorders;
 use crate::execution::settle::{Settle, settle};
 use crate::execution::vip_transition::transition_cluster;
 use crate::images::copy::ImageCopy;
 use crate::images::engines::{assign, plan_image_copies, upload_during, upload_images};
 use crate::observe::facts;
-use crate::observe::facts::FACTS_LIMIT;
+use crate::observe::facts::FACTS_TIMEOUT;
 use crate::observe::health::status;
 use crate::state::journal::Journal;
-use crate::state::lock::{Renewer, explain, fence, granted, next_token, release, release_partial_grants, require_free};
-use crate::state::progress::{RunProgress, addressed, ends, take_untouched};
-use crate::state::revision::keepers;
+use crate::state::lock::{
+    Renewer, explain, fence, next_token, release, release_partial_grants, require_free, require_majority,
+};
+use crate::state::progress::{RunProgress, addressed, finished_hosts, take_untouched};
+use crate::state::revision::state_hosts;
 
 /// How long the cluster may take to settle after the last step.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(45);
@@ -72,7 +74,7 @@ pub struct Report {
     pub stopped: bool,
     /// The stop request came before the last pass had ended, so another pass may have had more to do.
     #[serde(skip)]
-    pub cut_short: bool,
+    pub was_cut_short: bool,
 }
 
 impl Report {
@@ -91,22 +93,23 @@ pub struct Planned {
 
 /// Observes and plans without changing anything.
 pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Planned, Error> {
-    let mut fleet_facts = facts::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
-    let Intended { state, notes, .. } = intended(options, &fleet_facts.facts).map_err(|error| match error {
-        Error::Noted(note) if note.code == code::STATE_MISSING => fleet.explain(note).into(),
-        other => other,
-    })?;
+    let mut fleet_facts = facts::collect(&options.cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await;
+    let DesiredState { state, notes, .. } =
+        desired_state(options, &fleet_facts.facts).map_err(|error| match error {
+            Error::Noted(note) if note.code == code::STATE_MISSING => fleet.explain(note).into(),
+            other => other,
+        })?;
     let notes = [notes, check_feasible(options, fleet, &mut fleet_facts).await?].concat();
     let (plan, _) =
         facts::compare(&options.cluster, fleet, &fleet_facts.facts, &state, options.wanted(&state), None).await;
-    checked(&plan)?;
+    validate_plan(&plan)?;
     require_installable(options, &plan, &state, &fleet_facts)?;
     let mut plan = select(plan, &options.selection);
     plan.remarks.extend(notes);
     plan.remarks.extend(fault_warnings(&options.cluster, fleet).await);
     add_tolerance_remarks(options, &mut plan, &fleet_facts);
     review(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
-    crate::execution::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
+    crate::execution::validate::validate_files(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     validate_transition(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
     Ok(Planned { plan, generation: state.generation, facts: fleet_facts.facts })
 }
@@ -127,8 +130,8 @@ async fn validate_transition(
         return Ok(());
     };
     let (full, _) = facts::compare(&between, fleet, facts, state, options.wanted(state), None).await;
-    let mut transition = select(full, &planner::moving::first(&between));
-    crate::execution::validate::plan(&between, &fleet.links, &mut transition, &state.secrets).await?;
+    let mut transition = select(full, &planner::moving::overlap_steps(&between));
+    crate::execution::validate::validate_files(&between, &fleet.links, &mut transition, &state.secrets).await?;
     let additional = transition.steps.iter().filter(|step| plan.step(&step.id).is_none()).count();
     if additional > 0 {
         plan.remarks.push(Note::new("plan-address-steps").with("steps", additional));
@@ -158,7 +161,7 @@ fn add_tolerance_remarks(options: &ApplyOptions, plan: &mut Plan, seen: &facts::
     if !plan.is_empty()
         && let Some(before) = preflight::applied(seen.facts.values())
     {
-        let notes = tolerance::of_plan(&before, &options.cluster, plan);
+        let notes = tolerance::losses_during_plan(&before, &options.cluster, plan);
         plan.remarks.extend(notes);
     }
 }
@@ -176,7 +179,7 @@ pub(crate) fn require_installable(
     };
     let mut clocks = preflight::certificate_clock_errors(&options.cluster, plan, &seen.skew_ms);
     if clocks.is_empty() && !seen.facts.values().filter_map(|f| f.state.as_ref()).any(known) {
-        clocks = preflight::outvoted(&options.cluster, &seen.skew_ms);
+        clocks = preflight::operator_clock_errors(&options.cluster, &seen.skew_ms);
     }
     match [preflight::uninstallable(plan, &seen.facts), preflight::unterminated_blocks(plan), clocks].concat() {
         none if none.is_empty() => Ok(()),
@@ -202,10 +205,10 @@ pub struct PreparedRun {
 pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<PreparedRun, Error> {
     let begun = Instant::now();
     let journal = Arc::new(Journal::begin(&options.directory, OffsetDateTime::now_utc())?);
-    let keepers = keepers(&options.cluster);
+    let state_hosts = state_hosts(&options.cluster);
     let passwords = &options.passwords;
     let early_preflight = start_early_preflight(&options.cluster, &fleet, passwords);
-    let mut fleet_facts = facts::facts(&options.cluster, &mut fleet, FACTS_LIMIT, |host| {
+    let mut fleet_facts = facts::collect(&options.cluster, &mut fleet, FACTS_TIMEOUT, |host| {
         components::external_query(&options.cluster, host)
             .map(|l| secrets::fill_query(l, passwords))
             .into_iter()
@@ -213,8 +216,8 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     })
     .await;
     require_reachable(&options, &fleet, &fleet_facts.facts)?;
-    let Intended { state, new, root, notes } = intended(&options, &fleet_facts.facts)?;
-    tell(&options, notes);
+    let DesiredState { state, new, root, notes } = desired_state(&options, &fleet_facts.facts)?;
+    emit_notes(&options, notes);
     let known = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).map(|s| s.generation).max();
     let refusals = preflight::external_refusals(&options.cluster, &fleet_facts.facts, known == Some(state.generation));
     if new {
@@ -224,15 +227,15 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     } else if !refusals.is_empty() {
         return Err(Error::NotReady(refusals));
     }
-    tell(&options, check_feasible(&options, &mut fleet, &mut fleet_facts).await?);
-    require_free(&keepers, &fleet.links, &fleet_facts.facts).await?;
+    emit_notes(&options, check_feasible(&options, &mut fleet, &mut fleet_facts).await?);
+    require_free(&state_hosts, &fleet.links, &fleet_facts.facts).await?;
     let token = next_token(&fleet_facts.facts);
 
     let acquire = |host: &HostName| LockRequest::Acquire {
         token,
         holder: options.holder.clone(),
         run: journal.run.clone(),
-        control: keepers.contains(host),
+        control: state_hosts.contains(host),
     };
     let (full, granted_by) = facts::compare(
         &options.cluster,
@@ -243,7 +246,7 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
         Some(&acquire),
     )
     .await;
-    if let Err(note) = granted(&keepers, &granted_by) {
+    if let Err(note) = require_majority(&state_hosts, &granted_by) {
         release_partial_grants(&fleet.links, &granted_by, token).await;
         return Err(explain(&fleet, note).into());
     }
@@ -253,10 +256,10 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
         let _ = options.events.send(Event::Resumed { entry });
     }
     fence(&fleet.links, &granted_by, token).await;
-    let renewer = Renewer::start(fleet.links.clone(), keepers.clone(), token);
+    let renewer = Renewer::start(fleet.links.clone(), state_hosts.clone(), token);
     match review_locked(&options, &mut fleet, &fleet_facts, &state, full, &journal).await {
         Ok(reviewed) => {
-            let locked = Locked { state, root, token, keepers, renewer };
+            let locked = Locked { state, root, token, state_hosts, renewer };
             Ok(PreparedRun { options, fleet, fleet_facts, journal, locked, reviewed, took: begun.elapsed() })
         }
         Err(error) => {
@@ -289,7 +292,7 @@ impl PreparedRun {
         match run_locked(&options, &mut fleet, &mut fleet_facts, locked, reviewed, &journal, declined).await {
             Ok(mut report) => {
                 report.elapsed_ms = u64::try_from((took + resumed.elapsed()).as_millis()).unwrap_or(u64::MAX);
-                journal.keep("report.json", &report)?;
+                journal.save_document("report.json", &report)?;
                 Ok(report)
             }
             Err(error) => {
@@ -305,7 +308,7 @@ struct Locked {
     state: ClusterState,
     root: Option<pki::Root>,
     token: u64,
-    keepers: Vec<HostName>,
+    state_hosts: Vec<HostName>,
     renewer: Renewer,
 }
 
@@ -313,7 +316,7 @@ struct Locked {
 struct Reviewed {
     plan: Plan,
     /// Hosts with steps that the selection left out.
-    partly: BTreeSet<HostName>,
+    partial_hosts: BTreeSet<HostName>,
     leftovers: BTreeMap<HostName, Vec<String>>,
     image_copies: Vec<ImageCopy>,
 }
@@ -326,33 +329,33 @@ async fn review_locked(
     full: Plan,
     journal: &Journal,
 ) -> Result<Reviewed, Error> {
-    checked(&full)?;
+    validate_plan(&full)?;
     require_installable(options, &full, state, fleet_facts)?;
     let leftovers = full.leftovers.clone();
-    let (mut plan, partly) = selected(full, &options.selection);
+    let (mut plan, partial_hosts) = select_steps(full, &options.selection);
     add_tolerance_remarks(options, &mut plan, fleet_facts);
     // The `plan` command shows this in a table instead.
     if let Some(before) = preflight::applied(fleet_facts.facts.values()).filter(|_| !plan.is_empty()) {
         plan.remarks.extend(tolerance::permanent_losses(&before, &options.cluster));
     }
     let image_copies = review(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
-    crate::execution::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
+    crate::execution::validate::validate_files(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     validate_transition(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
     if let Some(saved) = &options.saved
         && saved.steps != plan.steps
     {
         return Err(Note::new(code::PLAN_OUTDATED).into());
     }
-    journal.keep("plan.json", &plan)?;
-    Ok(Reviewed { plan, partly, leftovers, image_copies })
+    journal.save_document("plan.json", &plan)?;
+    Ok(Reviewed { plan, partial_hosts, leftovers, image_copies })
 }
 
 async fn run_locked(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     fleet_facts: &mut facts::FleetFacts,
-    Locked { state, root, token, keepers, renewer }: Locked,
-    Reviewed { plan, partly, leftovers, image_copies }: Reviewed,
+    Locked { state, root, token, state_hosts, renewer }: Locked,
+    Reviewed { plan, partial_hosts, leftovers, image_copies }: Reviewed,
     journal: &Arc<Journal>,
     declined: bool,
 ) -> Result<Report, Error> {
@@ -362,7 +365,7 @@ async fn run_locked(
         holder: options.holder.clone(),
         generation: state.generation,
         at_ms: facts::now_ms(),
-        keepers: keepers.clone(),
+        state_hosts: state_hosts.clone(),
     };
     // A partial run executes exactly its selection, without a virtual IP transition.
     let whole_file = options.selection == Selection::default();
@@ -371,7 +374,7 @@ async fn run_locked(
     let unchanged = plan.is_empty();
     if !declined {
         if !unchanged {
-            let begins = |bytes: u64| tell(options, vec![Note::new("engines-bringing").with("mib", bytes >> 20)]);
+            let begins = |bytes: u64| emit_notes(options, vec![Note::new("engines-bringing").with("mib", bytes >> 20)]);
             upload_images(&assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref()), &options.stop, begins)
                 .await?;
         }
@@ -379,11 +382,12 @@ async fn run_locked(
             copy.run(&options.directory, &options.stop).await?;
         }
         // Also with an empty plan: the file may have changed in a way that affects no host.
-        commit(options, fleet, fleet_facts, &state, root, &keepers, token).await?;
-        tell(options, recorders::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);
+        commit(options, fleet, fleet_facts, &state, root, &state_hosts, token).await?;
+        emit_notes(options, recorders::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);
     }
     let slow_hosts = SlowHosts::new(SETTLE_TIMEOUT).after(&plan.steps);
-    let mut passes = Passes { options, state: &state, fleet, fleet_facts, plan, partly, outcomes: BTreeMap::new() };
+    let mut passes =
+        Passes { options, state: &state, fleet, fleet_facts, plan, partial_hosts, outcomes: BTreeMap::new() };
     if !unchanged && !declined {
         let run = Arc::new(Run {
             cluster: options.cluster.clone(),
@@ -392,30 +396,33 @@ async fn run_locked(
             secrets: state.secrets.clone(),
             token,
             journal: Arc::clone(journal),
-            keeper: renewer,
+            renewer,
             hold: options.hold.clone(),
             events: options.events.clone(),
             stop: options.stop.clone(),
         });
         passes.execute_all(&run, &run_progress, between.as_ref()).await?;
     }
-    let Passes { fleet, fleet_facts, partly, outcomes, .. } = passes;
+    let Passes { fleet, fleet_facts, partial_hosts, outcomes, .. } = passes;
     let all_done = outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }));
     let cut_short = options.stop.is_cancelled();
     let everywhere = all_done && whole_file && fleet.absent.is_empty() && !declined && !cut_short;
     if state.secrets.forgetting && everywhere {
         let secrets = ClusterSecrets { forgetting: false, ..state.secrets.clone() };
-        facts::store(fleet, &keepers, token, &ClusterState { secrets, ..state.clone() }).await?;
+        facts::store(fleet, &state_hosts, token, &ClusterState { secrets, ..state.clone() }).await?;
     }
     // A stopped run stays recorded as unfinished, even on hosts with no steps left: until the other hosts catch up, a
     // moved virtual IP may still be served at its former address.
     let mut untouched = BTreeMap::new();
     if !declined && !cut_short {
-        let mut ends = ends(&fleet_facts.facts, &outcomes, &partly, state.generation);
-        untouched = take_untouched(&mut ends, &outcomes, &keepers);
+        let mut ends = finished_hosts(&fleet_facts.facts, &outcomes, &partial_hosts, state.generation);
+        untouched = take_untouched(&mut ends, &outcomes, &state_hosts);
         run_progress.end(&fleet.links, &ends).await;
         run_progress
-            .addressed(&fleet.links, &addressed(&options.cluster, &fleet_facts.facts, &outcomes, &partly))
+            .record_vip_assignment(
+                &fleet.links,
+                &addressed(&options.cluster, &fleet_facts.facts, &outcomes, &partial_hosts),
+            )
             .await;
     }
     // An unreachable host also shortens the wait.
@@ -434,8 +441,8 @@ async fn run_locked(
     let wanted = Settle { unchanged: outcomes.is_empty(), timeout, slow_hosts, touched, moving, untouched };
     let (mut health, settling_retries) = settle(options, fleet, token, wanted).await;
     // If this run is part of a CA rotation, the calling command continues the rotation, so it needs no reminder.
-    if Phase::of(&state.secrets) != Phase::Settled && !options.renew.is_ca_rotation() {
-        health.remarks.extend(owed(&state));
+    if Phase::of(&state.secrets) != Phase::Settled && !options.rotation.is_ca_rotation() {
+        health.remarks.extend(pending_rotation_note(&state));
     }
     if health.state == State::Lost && options.stop.is_cancelled() {
         // Clients may still be served according to the previous file, which `status` takes into account.
@@ -455,6 +462,6 @@ async fn run_locked(
         elapsed_ms: 0,
         declined,
         stopped: options.stop.is_cancelled(),
-        cut_short,
+        was_cut_short: cut_short,
     })
 }

@@ -13,17 +13,17 @@ use wire::{ClusterState, Facts, Note};
 
 use crate::Error;
 use crate::connection::fleet::Fleet;
-use crate::credentials::rotation::{Renew, owed, renew, renew_intermediates};
+use crate::credentials::rotation::{Rotation, pending_rotation_note, renew_intermediates, rotate};
 use crate::credentials::{external_ca, keyring, secrets};
-use crate::execution::options::{ApplyOptions, tell};
-use crate::execution::vip_transition::names_at_former;
+use crate::execution::options::{ApplyOptions, emit_notes};
+use crate::execution::vip_transition::names_use_former_addresses;
 use crate::images::selection;
 use crate::observe::facts;
 use crate::state::journal::write_private;
-use crate::state::revision::{Memory, Relation, is_equivalent, latest, relate};
+use crate::state::revision::{BaseRevision, Relation, is_equivalent, latest, relate};
 
 /// The desired state of a run.
-pub struct Intended {
+pub struct DesiredState {
     pub state: ClusterState,
     /// There was no cluster before.
     pub new: bool,
@@ -33,57 +33,65 @@ pub struct Intended {
     pub notes: Vec<Note>,
 }
 
-fn memory(directory: &Path) -> Option<Memory> {
+fn read_base(directory: &Path) -> Option<BaseRevision> {
     serde_json::from_slice(&std::fs::read(directory.join("memory.json")).ok()?).ok()
 }
 
 /// The revision on which this machine's file is based, if it is known.
 pub fn base_generation(directory: &Path) -> Option<u64> {
-    memory(directory).map(|memory| memory.generation)
+    read_base(directory).map(|memory| memory.generation)
 }
 
-fn remember(directory: &Path, generation: u64) -> Result<(), Error> {
-    let current = Memory { generation };
-    if memory(directory).as_ref() == Some(&current) {
+fn save_base(directory: &Path, generation: u64) -> Result<(), Error> {
+    let current = BaseRevision { generation };
+    if read_base(directory).as_ref() == Some(&current) {
         return Ok(());
     }
     write_private(&directory.join("memory.json"), &serde_json::to_vec(&current).unwrap_or_default())
 }
 
 /// If `text` is the cluster's current file, records its revision as the base of the operator's next edit.
-pub fn remember_if_current(directory: &Path, text: &str, state: Option<&ClusterState>) {
+pub fn save_base_if_current(directory: &Path, text: &str, state: Option<&ClusterState>) {
     if let Some(state) = state.filter(|state| state.file == text || is_equivalent(text, &state.file)) {
         // Read-only commands must work with a read-only state directory.
-        let _ = remember(directory, state.generation);
+        let _ = save_base(directory, state.generation);
     }
 }
 
 /// The hosts' latest generation, if this file is based on it. For changes that take several runs. `said` is the base
 /// generation that the operator specified. No operator has the intermediate file of a host replacement, so the file
 /// before it is accepted too.
-pub fn based_on(
+pub fn resolve_base(
     (cluster, text): (&Cluster, &str),
     directory: &Path,
     facts: &BTreeMap<HostName, Facts>,
     said: Option<u64>,
 ) -> Result<Option<u64>, Error> {
-    remember_if_current(directory, text, latest(facts).as_ref());
+    save_base_if_current(directory, text, latest(facts).as_ref());
     let replacing = applied(facts.values()).is_some_and(|applied| unfinished_replacements(&applied).next().is_some());
     let states = facts.values().filter_map(|f| f.state.as_ref());
     let before = states
         .max_by_key(|state| state.generation)
         .filter(|state| replacing && state.previous.as_deref() == Some(text));
-    Ok(match relate(cluster, text, facts, memory(directory).as_ref(), said.or(before.map(|state| state.generation)))? {
-        Relation::New => None,
-        Relation::Same(state) | Relation::Next(state) => Some(state.generation),
-    })
+    Ok(
+        match relate(
+            cluster,
+            text,
+            facts,
+            read_base(directory).as_ref(),
+            said.or(before.map(|state| state.generation)),
+        )? {
+            Relation::New => None,
+            Relation::Same(state) | Relation::Next(state) => Some(state.generation),
+        },
+    )
 }
 
 /// Computes the desired state of this run.
-pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Result<Intended, Error> {
-    remember_if_current(&options.directory, &options.text, latest(facts).as_ref());
+pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Result<DesiredState, Error> {
+    save_base_if_current(&options.directory, &options.text, latest(facts).as_ref());
     let author = Some(Author { operator: options.holder.clone(), at_ms: facts::now_ms() });
-    let memory = memory(&options.directory);
+    let memory = read_base(&options.directory);
     let relation = relate(&options.cluster, &options.text, facts, memory.as_ref(), options.from_generation)?;
     let (mut state, mut root) = match relation {
         Relation::New => {
@@ -110,7 +118,8 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
             state.author = author;
             let before = std::mem::replace(&mut state.file, options.text.clone());
             let progress = facts.values().map(|f| &f.progress);
-            if !names_at_former(&options.cluster, state.previous.as_deref(), state.generation - 1, progress) {
+            if !names_use_former_addresses(&options.cluster, state.previous.as_deref(), state.generation - 1, progress)
+            {
                 state.previous = Some(before);
             }
             (state, None)
@@ -122,45 +131,46 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
     state.leaving.clear();
     forget_replaced(&mut state, &options.cluster, facts);
     if options.recover_with.is_some() {
-        let lost = planner::preflight::left(&options.cluster, facts).into_iter().map(|host| host.name.to_string());
+        let lost =
+            planner::preflight::removed_hosts(&options.cluster, facts).into_iter().map(|host| host.name.to_string());
         let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();
         if !lost.is_empty() {
-            external_ca::decide(&mut state.secrets, false);
+            external_ca::plan_retirement(&mut state.secrets, false);
             authorities::expose(&mut state.secrets, |own| own.names);
         }
         state.lost.extend(lost);
     }
     let stored = state.engines.take();
     state.engines = selection::choose(&options.cluster, facts, stored.as_ref(), options.engines.as_ref(), &mut notes)?;
-    keyring::take_over(&options.cluster, &options.directory, &mut state.secrets)?;
+    keyring::adopt_backup_key(&options.cluster, &options.directory, &mut state.secrets)?;
     let (new, now) = (root.is_some(), OffsetDateTime::now_utc());
     if !new {
         // The cluster's backup identity derives from the current CA, so it is recorded before that CA is replaced.
         secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
         let find_root = |certificate: &str| keyring::root(&options.directory, certificate);
         notes.extend(renew_intermediates(&options.cluster.name, &mut state.secrets, find_root, now));
-        root = renew(&options.cluster, &mut state.secrets, &options.renew, find_root, now)?;
+        root = rotate(&options.cluster, &mut state.secrets, &options.rotation, find_root, now)?;
         // Only a root that is generated after their loss is unknown to the lost hosts.
         if root.is_some() {
             state.lost.clear();
         }
-        if !options.renew.is_ca_rotation() {
+        if !options.rotation.is_ca_rotation() {
             // A pending rotation replaces the root key anyway.
-            let outdated = || keyring::outdated_root(&options.directory, &state.secrets.root_certificate);
-            notes.extend(owed(&state).or_else(outdated));
+            let outdated = || keyring::outdated_root_warning(&options.directory, &state.secrets.root_certificate);
+            notes.extend(pending_rotation_note(&state).or_else(outdated));
         }
     }
     secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
     authorities::all()
         .try_for_each(|own| (own.complete)(&options.cluster, &mut state.secrets, &options.passwords, now))?;
-    if let Renew::Passwords(accounts) = &options.renew
+    if let Rotation::Passwords(accounts) = &options.rotation
         && options.cluster.database.iter().flat_map(|d| d.logins()).any(|(user, _)| accounts.iter().any(|a| a == user))
     {
         let using = options.cluster.services.iter().filter(|service| service.uses_database());
         notes.extend(using.map(|service| Note::new("plan-service-password").with("service", &service.name)));
     }
     notes.extend(secrets::certificate_warnings(&options.cluster, &options.passwords));
-    Ok(Intended { state, new, root, notes })
+    Ok(DesiredState { state, new, root, notes })
 }
 
 /// Commits the file and the secrets to the state hosts, and records the generation on this machine.
@@ -170,7 +180,7 @@ pub async fn commit(
     fleet_facts: &facts::FleetFacts,
     state: &ClusterState,
     root: Option<pki::Root>,
-    keepers: &[HostName],
+    state_hosts: &[HostName],
     token: u64,
 ) -> Result<(), Error> {
     if let Some(root) = root {
@@ -182,21 +192,24 @@ pub async fn commit(
             .filter(|outside| outside.retirement != Retirement::Due)
             .map(|it| it.root.as_str());
         options.changes.record();
-        tell(options, keyring::save_root(&options.directory, &root, outside, OffsetDateTime::now_utc())?);
+        emit_notes(options, keyring::save_root(&options.directory, &root, outside, OffsetDateTime::now_utc())?);
     }
-    let missing = keepers
+    let missing = state_hosts
         .iter()
         .any(|k| fleet.links.contains_key(k) && fleet_facts.facts.get(k).and_then(|f| f.state.as_ref()) != Some(state));
     if missing {
-        facts::store(fleet, keepers, token, state).await?;
+        facts::store(fleet, state_hosts, token, state).await?;
     }
     if let Some(backup) = &state.secrets.backup {
         // Backups survive the loss of all hosts only if their key does too.
-        tell(options, keyring::save_backup_key(&options.directory, backup, OffsetDateTime::now_utc())?);
+        emit_notes(options, keyring::save_backup_key(&options.directory, backup, OffsetDateTime::now_utc())?);
     }
-    remember(&options.directory, state.generation)?;
+    save_base(&options.directory, state.generation)?;
     let outside_root = external_ca::issuer(&state.secrets).map(|outside| outside.root.as_str());
-    keyring::keep_client_root(&options.directory, outside_root.unwrap_or(pki::first(&state.secrets.root_certificate)))
+    keyring::save_client_root(
+        &options.directory,
+        outside_root.unwrap_or(pki::first_certificate(&state.secrets.root_certificate)),
+    )
 }
 
 /// Forgets the incomplete moves of hosts that have since been removed or reinstalled.

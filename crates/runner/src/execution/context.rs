@@ -8,7 +8,7 @@ use planner::Step;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use wire::Note;
-use wire::message::Hold;
+use wire::message::Breakpoint;
 use wire::state::ClusterSecrets;
 
 use crate::connection::link::Link;
@@ -27,7 +27,7 @@ pub struct HoldAt {
 pub enum HoldPoint {
     /// In the CLI, after the step's intent was written to the journal.
     Operator,
-    Helper(Hold),
+    Helper(Breakpoint),
 }
 
 pub struct Run {
@@ -37,7 +37,7 @@ pub struct Run {
     pub secrets: ClusterSecrets,
     pub token: u64,
     pub journal: Arc<Journal>,
-    pub keeper: Renewer,
+    pub renewer: Renewer,
     pub hold: Option<HoldAt>,
     pub events: mpsc::UnboundedSender<Event>,
     /// After cancellation, running steps finish and no new step starts.

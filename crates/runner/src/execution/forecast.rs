@@ -13,15 +13,15 @@ use crate::Error;
 use crate::actions::removal;
 use crate::connection::fleet::Fleet;
 use crate::credentials::secrets;
-use crate::execution::admission::{check_engine_source, not_ready, require_reachable};
+use crate::execution::admission::{check_engine_source, preflight_error, require_reachable};
 use crate::execution::apply::{ApplyOptions, plan_only, require_installable, review};
-use crate::execution::commit::{Intended, intended};
+use crate::execution::commit::{DesiredState, desired_state};
 use crate::execution::steps::is_due_to_absent_hosts;
-use crate::observe::facts::{self, FACTS_LIMIT, FleetFacts};
-use crate::state::revision::keepers;
+use crate::observe::facts::{self, FACTS_TIMEOUT, FleetFacts};
+use crate::state::revision::state_hosts;
 
 /// Plans a run that later steps depend on. Unlike `apply`, which does what it can, this fails unless the run can finish.
-pub async fn complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan, Error> {
+pub async fn plan_complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan, Error> {
     require_reachable(options, fleet, &BTreeMap::new())?;
     let plan = plan_only(options, fleet).await?.plan;
     let mut refusals = preflight::needs_absent_hosts(&plan);
@@ -43,8 +43,8 @@ pub async fn complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Result<P
 /// Plans the run that follows the removal of `leaving`. `fleet` has the hosts of the new file.
 pub async fn after_removal(options: &ApplyOptions, fleet: &mut Fleet, leaving: &[Host]) -> Result<Plan, Error> {
     let cluster = &options.cluster;
-    let current = facts::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
-    let mut seen = observe_with(options, fleet, &preflight::of_new(cluster, &current)).await?;
+    let current = facts::collect(cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
+    let mut seen = observe_with(options, fleet, &preflight::conflict_queries(cluster, &current)).await?;
     check_removal(cluster, fleet, &mut seen, leaving)?;
     let mut plan = plan_ahead(options, fleet, &seen).await?;
     refuse(preflight::needs_absent_hosts(&plan), fleet)?;
@@ -61,22 +61,22 @@ pub async fn before_join(
     leaving: &[Host],
     state: &ClusterState,
 ) -> Result<(), Error> {
-    let (cluster, keepers) = (&options.cluster, keepers(&options.cluster));
+    let (cluster, state_hosts) = (&options.cluster, state_hosts(&options.cluster));
     let project_state = |facts: &mut BTreeMap<HostName, Facts>| {
-        let successors = facts.iter_mut().filter(|(host, _)| keepers.contains(host));
+        let successors = facts.iter_mut().filter(|(host, _)| state_hosts.contains(host));
         successors.for_each(|(_, facts)| facts.state = Some(state.clone()));
     };
-    let mut current = facts::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
-    if !keepers.iter().all(|host| current.contains_key(host)) {
+    let mut current = facts::collect(cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
+    if !state_hosts.iter().all(|host| current.contains_key(host)) {
         // The plan with which the successors join reports the unreachable ones.
         return Ok(());
     }
     project_state(&mut current);
-    let mut seen = observe_with(options, fleet, &preflight::of_new(cluster, &current)).await?;
+    let mut seen = observe_with(options, fleet, &preflight::conflict_queries(cluster, &current)).await?;
     project_state(&mut seen.facts);
     check_removal(cluster, fleet, &mut seen, leaving)?;
     let (mut plan, state) = draft(options, fleet, &seen).await?;
-    crate::execution::validate::plan(cluster, &fleet.links, &mut plan, &state.secrets).await
+    crate::execution::validate::validate_files(cluster, &fleet.links, &mut plan, &state.secrets).await
 }
 
 /// Projects the facts past the removal, and fails if the file would be refused then.
@@ -102,7 +102,7 @@ async fn observe_with(
         let external = external.map(|query| secrets::fill_query(query, &options.passwords));
         additional.get(&host.name).into_iter().flatten().cloned().chain(external).collect()
     };
-    let seen = facts::facts(&options.cluster, fleet, FACTS_LIMIT, queries).await;
+    let seen = facts::collect(&options.cluster, fleet, FACTS_TIMEOUT, queries).await;
     require_reachable(options, fleet, &seen.facts)?;
     Ok(seen)
 }
@@ -111,14 +111,14 @@ async fn observe_with(
 async fn plan_ahead(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts) -> Result<Plan, Error> {
     let (mut plan, state) = draft(options, fleet, seen).await?;
     review(options, fleet, &mut plan, &seen.facts, &state).await?;
-    crate::execution::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
+    crate::execution::validate::validate_files(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
     Ok(plan)
 }
 
 /// The plan and the intended state, before the rollout is reviewed and the files are validated.
 async fn draft(options: &ApplyOptions, fleet: &mut Fleet, seen: &FleetFacts) -> Result<(Plan, ClusterState), Error> {
     let (cluster, facts) = (&options.cluster, &seen.facts);
-    let Intended { state, .. } = intended(options, facts)?;
+    let DesiredState { state, .. } = desired_state(options, facts)?;
     refuse(preflight::external_refusals(cluster, facts, is_committed(&state, facts)), fleet)?;
     let notes = check_engine_source(options, fleet, facts).await?;
     let (mut plan, _) = facts::compare(cluster, fleet, facts, &state, options.wanted(&state), None).await;
@@ -132,5 +132,5 @@ fn is_committed(state: &ClusterState, facts: &BTreeMap<HostName, Facts>) -> bool
 }
 
 fn refuse(findings: Vec<Finding>, fleet: &Fleet) -> Result<(), Error> {
-    if findings.is_empty() { Ok(()) } else { Err(not_ready(findings, fleet)) }
+    if findings.is_empty() { Ok(()) } else { Err(preflight_error(findings, fleet)) }
 }

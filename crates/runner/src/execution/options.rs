@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 use wire::{ClusterState, Note};
 
 use crate::connection::changes::Changes;
-use crate::credentials::rotation::Renew;
+use crate::credentials::rotation::Rotation;
 use crate::event::Event;
 use crate::execution::context::HoldAt;
 use crate::images::engines::Source;
@@ -36,7 +36,7 @@ pub struct ApplyOptions {
     /// Whether engines from packages are to be the newest that the hosts' package sources offer.
     pub upgrade: bool,
     /// The secrets to rotate.
-    pub renew: Renew,
+    pub rotation: Rotation,
     /// Passwords of database accounts that the operator gives.
     pub passwords: BTreeMap<String, Secret>,
     /// The operator's identity, shown to others who find the lock held.
@@ -56,7 +56,7 @@ impl ApplyOptions {
 }
 
 /// Sends notes to the front end.
-pub fn tell(options: &ApplyOptions, notes: Vec<Note>) {
+pub fn emit_notes(options: &ApplyOptions, notes: Vec<Note>) {
     for note in notes {
         let _ = options.events.send(Event::Noted { note });
     }

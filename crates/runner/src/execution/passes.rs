@@ -12,12 +12,12 @@ use wire::{ClusterState, Note, code};
 use crate::Error;
 use crate::connection::fleet::Fleet;
 use crate::event::StepOutcome;
-use crate::execution::admission::checked;
+use crate::execution::admission::validate_plan;
 use crate::execution::context::Run;
-use crate::execution::options::{ApplyOptions, tell};
+use crate::execution::options::{ApplyOptions, emit_notes};
 use crate::execution::steps::execute;
 use crate::execution::vip_transition::{leave_former_addresses, serve_both};
-use crate::observe::facts::{self, FACTS_LIMIT, FleetFacts};
+use crate::observe::facts::{self, FACTS_TIMEOUT, FleetFacts};
 use crate::state::progress::RunProgress;
 
 /// Enough for steps that depend on the result of an earlier pass, and a bound on endless loops.
@@ -33,7 +33,7 @@ pub struct Passes<'a> {
     pub fleet_facts: &'a mut FleetFacts,
     pub plan: Plan,
     /// The hosts on which the selection leaves something undone.
-    pub partly: BTreeSet<HostName>,
+    pub partial_hosts: BTreeSet<HostName>,
     pub outcomes: BTreeMap<String, StepOutcome>,
 }
 
@@ -60,15 +60,15 @@ impl Passes<'_> {
             let open = !done.values().all(is_done) || self.plan.steps.iter().any(Step::needs_replanning);
             let half = self.plan.steps.iter().any(|s| s.requires_next_pass() && done.get(&s.id).is_some_and(is_done));
             self.outcomes.extend(done);
-            let passes_on = self.failed(&Note::is_elsewhere);
-            let waited = self.failed(&|note| note.code == code::STEP_TIMEOUT) || passes_on;
-            let open = open && !self.failed(&Note::is_final);
+            let passes_on = self.has_failed(&Note::is_not_primary);
+            let waited = self.has_failed(&|note| note.code == code::STEP_TIMEOUT) || passes_on;
+            let open = open && !self.has_failed(&Note::is_final);
             let last = pass >= MAX_PASSES + usize::from(half);
             if last || !(progress || waited) || !open || self.options.stop.is_cancelled() {
                 break;
             }
-            if pass < MAX_PASSES && self.failed(&|_| true) {
-                tell(
+            if pass < MAX_PASSES && self.has_failed(&|_| true) {
+                emit_notes(
                     self.options,
                     vec![Note::new("run-tries-again").with("pass", pass + 1).with("passes", MAX_PASSES)],
                 );
@@ -98,7 +98,7 @@ impl Passes<'_> {
         between: &Cluster,
     ) -> Result<bool, Error> {
         run_progress.begin(&self.fleet.links, &self.plan).await;
-        tell(self.options, vec![Note::new("address-moves").with("endpoints", moving_endpoints(between))]);
+        emit_notes(self.options, vec![Note::new("address-moves").with("endpoints", moving_endpoints(between))]);
         let to_both = self.plan_for(between).await;
         let done = serve_both(run, between, to_both).await;
         if let Some(needs) = done.iter().find(|(_, o)| !is_done(o)).map(|(id, _)| id.clone()) {
@@ -115,19 +115,19 @@ impl Passes<'_> {
         Ok(true)
     }
 
-    fn failed(&self, of: &dyn Fn(&Note) -> bool) -> bool {
+    fn has_failed(&self, of: &dyn Fn(&Note) -> bool) -> bool {
         self.outcomes.values().any(|o| matches!(o, StepOutcome::Failed(note) if of(note)))
     }
 
     async fn refresh_facts(&mut self) {
-        *self.fleet_facts = facts::facts(&self.options.cluster, self.fleet, FACTS_LIMIT, |_| vec![]).await;
+        *self.fleet_facts = facts::collect(&self.options.cluster, self.fleet, FACTS_TIMEOUT, |_| vec![]).await;
     }
 
     async fn plan_again(&mut self) -> Result<(), Error> {
         self.refresh_facts().await;
         let again = self.plan_for(&self.options.cluster).await;
-        checked(&again)?;
-        (self.plan, self.partly) = selected(again, &self.options.selection);
+        validate_plan(&again)?;
+        (self.plan, self.partial_hosts) = select_steps(again, &self.options.selection);
         Ok(())
     }
 
@@ -148,10 +148,10 @@ fn moving_endpoints(between: &Cluster) -> String {
 }
 
 /// The part of a plan that was asked for, and the hosts on which that leaves something undone.
-pub fn selected(full: Plan, selection: &Selection) -> (Plan, BTreeSet<HostName>) {
+pub fn select_steps(full: Plan, selection: &Selection) -> (Plan, BTreeSet<HostName>) {
     let all: Vec<_> = full.steps.iter().map(|s| (s.id.clone(), s.host.clone())).collect();
     let plan = select(full, selection);
     let kept: BTreeSet<&String> = plan.steps.iter().map(|step| &step.id).collect();
-    let partly = all.into_iter().filter(|(id, _)| !kept.contains(id)).map(|(_, host)| host).collect();
-    (plan, partly)
+    let partial_hosts = all.into_iter().filter(|(id, _)| !kept.contains(id)).map(|(_, host)| host).collect();
+    (plan, partial_hosts)
 }

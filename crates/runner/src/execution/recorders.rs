@@ -8,8 +8,8 @@ use wire::history::checksum;
 use wire::{ClusterState, Facts, Note};
 
 use crate::connection::call;
-use crate::connection::fleet::{Fleet, ask};
-use crate::observe::facts::FACTS_LIMIT;
+use crate::connection::fleet::{Fleet, call_each};
+use crate::observe::facts::FACTS_TIMEOUT;
 
 /// Updates the hosts whose recorder configuration is outdated. Returns a warning for each that could not store it.
 pub(crate) async fn configure(
@@ -27,7 +27,7 @@ pub(crate) async fn configure(
         let is_current = facts.get(host)?.recorder_checksum == wanted.as_ref().map(|text| checksum(text.as_bytes()));
         (!is_current).then(|| call::history_configure(token, wanted))
     };
-    let replies = ask(&fleet.links, FACTS_LIMIT, configure).await.into_iter();
+    let replies = call_each(&fleet.links, FACTS_TIMEOUT, configure).await.into_iter();
     let failures = replies.filter_map(|(host, reply)| Some((host, reply.err().filter(|note| !note.is_disconnect())?)));
     failures
         .map(|(host, error)| Note::new("history-not-configured").with("host", host).with_note("error", &error))

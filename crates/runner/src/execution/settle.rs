@@ -12,9 +12,9 @@ use planner::slow::{self, SlowHosts};
 use wire::platform::login;
 use wire::{Note, ProbeReport, code};
 
-use crate::connection::fleet::{Fleet, Replies, ask_hosts, successes};
+use crate::connection::fleet::{Fleet, Replies, call_hosts, successes};
 use crate::connection::{call, timeouts};
-use crate::execution::options::{ApplyOptions, tell};
+use crate::execution::options::{ApplyOptions, emit_notes};
 use crate::observe::health::Probing;
 use crate::observe::transfers::{self, Reporter};
 use crate::state::lock::release;
@@ -80,8 +80,8 @@ pub async fn settle(
                 let call = if releases { call::finish(probes, token, generation) } else { call::probe(probes) };
                 Some(call.and_then(move |reports| Some((reports, releases))))
             };
-            let asked = ask_hosts(probing.cluster, links, Duration::from_secs(10), request);
-            let (answers, here) = tokio::join!(asked, probing.probe_from_here());
+            let asked = call_hosts(probing.cluster, links, Duration::from_secs(10), request);
+            let (answers, here) = tokio::join!(asked, probing.probe_as_client());
             known.extend(answers);
             (known, here)
         }
@@ -143,16 +143,16 @@ pub async fn settle(
         let unreachable = !unchanged && seen.remarks.iter().any(|note| note.code == code::ENDPOINT_NOT_FROM_HERE);
         let works = works && !(unreachable && begun.elapsed() < ARP_GRACE);
         // A new replica replicates briefly before it turns out to need a full copy, so no step waits for that copy.
-        let heals =
-            healing(&seen).filter(|(_, left)| !unchanged && healed.replace(left.clone()).as_ref() != Some(left));
-        if let Some(host) = copying(&seen)
+        let heals = find_healing_host(&seen)
+            .filter(|(_, left)| !unchanged && healed.replace(left.clone()).as_ref() != Some(left));
+        if let Some(host) = find_copying_host(&seen)
             .or(heals.map(|(host, _)| host))
-            .filter(|_| !works && begun.elapsed().as_secs() < components::COPY_LIMIT)
+            .filter(|_| !works && begun.elapsed().as_secs() < components::COPY_TIMEOUT_S)
         {
             deadline = Instant::now() + timeout;
             announced = true;
             if !std::mem::replace(&mut copied, true) {
-                tell(options, vec![Note::new("settling-copy").with("host", host)]);
+                emit_notes(options, vec![Note::new("settling-copy").with("host", host)]);
             }
         }
         if platform == PlatformWait::Extended && slow_hosts.is_some() && begun.elapsed().as_secs() < login::START_S {
@@ -170,11 +170,11 @@ pub async fn settle(
                 .filter_map(|host| Some((host.clone(), links.get(host)?.round_trips() - first_round_trips.get(host)?)));
             return (seen, retries.collect());
         }
-        progress.update(transfers::of_health(&seen));
+        progress.update(transfers::from_health(&seen));
         if let Some(host) = slow_host.filter(|_| overdue && !extended) {
             extended = true;
-            let seconds = slow::LIMIT.saturating_sub(begun.elapsed()).as_secs();
-            tell(options, vec![Note::new("settling-slow").with("host", host).with("seconds", seconds)]);
+            let seconds = slow::MAX_EXTENDED_WAIT.saturating_sub(begun.elapsed()).as_secs();
+            emit_notes(options, vec![Note::new("settling-slow").with("host", host).with("seconds", seconds)]);
         }
         if !announced && begun.elapsed() >= WAIT_NOTICE_DELAY {
             announced = true;
@@ -184,7 +184,7 @@ pub async fn settle(
                 Some((host, what)) => note.with("host", host).with_note("what", &what),
                 None => note.with("host", "none").with("what", "none"),
             };
-            tell(options, vec![note]);
+            emit_notes(options, vec![note]);
         }
         if rounds.is_empty() {
             let pause = match begun.elapsed() {
@@ -204,12 +204,12 @@ fn is_stable(answer: &Result<Answer, Note>) -> bool {
 }
 
 /// A host that is receiving a full copy of the data. The duration depends on the data size.
-fn copying(seen: &Health) -> Option<&HostName> {
+fn find_copying_host(seen: &Health) -> Option<&HostName> {
     let mut notes = seen.components.iter().flat_map(|component| &component.notes);
     notes.find(|(_, note)| note.code == wire::COPYING).map(|(host, _)| host)
 }
 
 /// A replica that is being healed, with its progress. The wait continues as long as it makes progress.
-fn healing(seen: &Health) -> Option<&(HostName, Note)> {
+fn find_healing_host(seen: &Health) -> Option<&(HostName, Note)> {
     seen.components.iter().flat_map(|component| &component.notes).find(|(_, note)| note.code == wire::HEALING)
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use model::HostName;
-use planner::guard::{clears_by_itself, doubts, guard, while_waiting, witnesses};
+use planner::guard::{clears_by_itself, common_hosts_to_probe, guard, inconclusive_probes, waiting_note};
 use planner::health::{ClusterReports, probes};
 use planner::slow::SlowHosts;
 use planner::{Plan, Step};
@@ -14,10 +14,10 @@ use time::OffsetDateTime;
 use tokio::sync::{Mutex, watch};
 use tokio::task::JoinSet;
 use wire::transfer::Transfer;
-use wire::{Act, Note, Outcome, ProbeReport, Resource, code};
+use wire::{Note, Outcome, ProbeReport, Resource, StepRequest, code};
 
 use crate::connection::call;
-use crate::connection::fleet::{ask, ask_hosts, partition};
+use crate::connection::fleet::{call_each, call_hosts, partition};
 use crate::connection::link::Link;
 use crate::connection::pacing::Window;
 use crate::credentials::redact;
@@ -37,10 +37,10 @@ const WAIT_REPORT_INTERVAL: Duration = Duration::from_secs(3);
 /// Probes are expected to fail for this long during a normal start.
 const NORMAL_START: Duration = Duration::from_secs(20);
 /// Time beyond a step's own limit, in which the helper can report the timeout.
-const GRACE: Duration = Duration::from_secs(5);
+const REPLY_GRACE: Duration = Duration::from_secs(5);
 
 /// The hosts that the guard probes, by the components that a step disturbs. Finding them visits every host.
-type Witnesses = BTreeMap<String, BTreeSet<HostName>>;
+type HostsToProbe = BTreeMap<String, BTreeSet<HostName>>;
 
 /// Executes the plan, and returns the outcome of every step.
 pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome> {
@@ -51,7 +51,7 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
         senders.insert(step.id.clone(), sender);
         receivers.insert(step.id.clone(), receiver);
     }
-    let disruption_lock = Arc::new(Mutex::new(Witnesses::new()));
+    let disruption_lock = Arc::new(Mutex::new(HostsToProbe::new()));
     let identities = Arc::new(Identities::default());
     let mut windows: BTreeMap<&str, Arc<Window>> = BTreeMap::new();
     let mut tasks = JoinSet::new();
@@ -96,7 +96,7 @@ async fn revert_pending(run: &Run, plan: &Plan, outcomes: &BTreeMap<String, Step
         let units: Vec<_> = resources.filter_map(Resource::running_unit).map(str::to_owned).collect();
         (!units.is_empty()).then(|| call::revert(run.token, run.cluster.name.clone(), units))
     };
-    let answers = ask(&run.links, validate::LIMIT, request).await.into_iter();
+    let answers = call_each(&run.links, validate::VALIDATION_TIMEOUT, request).await.into_iter();
     answers
         .filter_map(|(host, answer)| {
             Some(Note::new("config-not-reverted").with("host", host).with_note("error", &answer.err()?))
@@ -108,7 +108,7 @@ async fn run_when_ready(
     run: &Run,
     step: &Step,
     needs: Vec<(String, watch::Receiver<Option<StepOutcome>>)>,
-    disruption_lock: &Mutex<Witnesses>,
+    disruption_lock: &Mutex<HostsToProbe>,
     window: &Window,
     identities: &Identities,
 ) -> StepOutcome {
@@ -143,11 +143,12 @@ async fn run_when_ready(
 }
 
 /// Evaluates the guard with fresh probes until it allows the step or the wait times out.
-async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result<(), Note> {
+async fn wait_for_guard(run: &Run, step: &Step, known: &mut HostsToProbe) -> Result<(), Note> {
     let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(GUARD_TIMEOUT));
     let (mut last_reason, mut doubted) = (None, None);
     let disturbed = step.disturbed(&run.cluster);
-    let mut asked = known.entry(disturbed.join(" ")).or_insert_with(|| witnesses(&run.cluster, &disturbed)).clone();
+    let mut asked =
+        known.entry(disturbed.join(" ")).or_insert_with(|| common_hosts_to_probe(&run.cluster, &disturbed)).clone();
     asked.insert(step.host.clone());
     let mut progress = Reporter::new(Some(&step.id), |event| run.emit(event));
     loop {
@@ -158,7 +159,7 @@ async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result
         let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
         let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && absent.is_empty();
         let overdue = begun.elapsed() >= GUARD_TIMEOUT && !is_slow;
-        let doubt = doubts(seen, &step.component, &step.host);
+        let doubt = inconclusive_probes(seen, &step.component, &step.host);
         doubted = doubt.as_ref().map(|_| doubted.unwrap_or_else(Instant::now));
         match step.disturbed_parts(&run.cluster).iter().try_for_each(|component| guard(seen, component, &step.host)) {
             Ok(()) => match doubt.zip(doubted) {
@@ -170,9 +171,9 @@ async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result
             Err(note) if !clears_by_itself(&note) && (overdue || is_due_to_absent_hosts(&note, &absent)) => {
                 return Err(note);
             }
-            Err(note) => run.report_waiting(step, while_waiting(note), &mut last_reason),
+            Err(note) => run.report_waiting(step, waiting_note(note), &mut last_reason),
         }
-        progress.update(transfers::of_reports(&run.cluster, &reports));
+        progress.update(transfers::from_reports(&run.cluster, &reports));
         tokio::time::sleep(GUARD_INTERVAL).await;
     }
 }
@@ -188,7 +189,7 @@ async fn probe(
     run: &Run,
     hosts: &BTreeSet<HostName>,
 ) -> (BTreeMap<HostName, Vec<ProbeReport>>, BTreeMap<HostName, Note>) {
-    let answers = ask_hosts(&run.cluster, &run.links, Duration::from_secs(4), |host| {
+    let answers = call_hosts(&run.cluster, &run.links, Duration::from_secs(4), |host| {
         hosts.contains(&host.name).then(|| call::probe(probes(&run.cluster, host)))
     })
     .await;
@@ -200,7 +201,7 @@ async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOu
     if run.stop.is_cancelled() {
         return StepOutcome::Blocked(Note::new(code::RUN_STOPPED));
     }
-    if run.keeper.is_lost() {
+    if run.renewer.is_lost() {
         return StepOutcome::Blocked(Note::new(code::RUN_LOCK_LOST));
     }
     let Some(link) = run.links.get(&step.host) else {
@@ -226,7 +227,7 @@ async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOu
         std::future::pending::<()>().await;
     }
     let limit = Duration::from_secs(step.limit_s);
-    let act = Act {
+    let act = StepRequest {
         cluster: run.cluster.name.clone(),
         run: run.journal.run.clone(),
         step: step.id.clone(),
@@ -240,11 +241,11 @@ async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOu
             _ => None,
         },
     };
-    let acted = link.call(call::act(act), limit + GRACE);
+    let acted = link.call(call::act(act), limit + REPLY_GRACE);
     let answer = await_with_progress(run, step, link, acted).await;
     if let Ok(result) = &answer {
         for warning in &result.warnings {
-            run.emit(Event::Noted { note: validate::on_host(&step.host, warning) });
+            run.emit(Event::Noted { note: validate::validate_on_host(&step.host, warning) });
         }
     }
     let outcome = match answer {
@@ -256,7 +257,9 @@ async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOu
                     || note.is_rejected_config()
                     || redact::quotes_output(&note) =>
             {
-                StepOutcome::Failed(redact::failure(note, &run.cluster, &run.secrets, &run.links, &step.host).await)
+                StepOutcome::Failed(
+                    redact::scrub_failure(note, &run.cluster, &run.secrets, &run.links, &step.host).await,
+                )
             }
             Some(note) => StepOutcome::Failed(note),
         },

@@ -19,9 +19,9 @@ use crate::connection::link::Link;
 use crate::execution::context::Run;
 
 /// For one chunk on a slow line, or for hashing all files on a slow disk.
-const LIMIT: Duration = Duration::from_secs(300);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(300);
 /// Files in flight, so that many small ones do not cost a round trip each.
-const PARALLEL: usize = 8;
+const MAX_PARALLEL_UPLOADS: usize = 8;
 
 struct Transfer<'a> {
     run: &'a Run,
@@ -51,10 +51,10 @@ pub(crate) async fn stage(run: &Run, step: &Step) -> Result<(), Note> {
         return Ok(());
     }
     let wanted = files.iter().map(|file| (file.path.to_owned(), file.digest.clone())).collect();
-    let lacking = to.call(call::upload_begin(run.token, wanted), LIMIT).await?;
+    let lacking = to.call(call::upload_begin(run.token, wanted), REQUEST_TIMEOUT).await?;
     let lacking: Vec<_> = lacking.iter().filter_map(|digest| files.iter().find(|file| file.digest == digest)).collect();
     let local = local_files(&run.cluster);
-    for batch in lacking.chunks(PARALLEL) {
+    for batch in lacking.chunks(MAX_PARALLEL_UPLOADS) {
         let transfers: Vec<_> = batch.iter().map(|file| file.send(local.get(file.digest.hex()))).collect();
         try_join_all(transfers).await?;
     }
@@ -106,9 +106,11 @@ impl Transfer<'_> {
                 Origin::Local(path) => read_chunk(path, at).map_err(|error| {
                     Note::new("source-unreadable").with("path", path.display()).with("error", error)
                 })?,
-                Origin::Host(link) => link.call(call::upload_read(self.path.to_owned(), at), LIMIT).await?,
+                Origin::Host(link) => link.call(call::upload_read(self.path.to_owned(), at), REQUEST_TIMEOUT).await?,
             };
-            self.to.call(call::upload_put(self.run.token, self.digest.clone(), self.size, at, data), LIMIT).await?;
+            self.to
+                .call(call::upload_put(self.run.token, self.digest.clone(), self.size, at, data), REQUEST_TIMEOUT)
+                .await?;
         }
         Ok(())
     }

@@ -12,15 +12,15 @@ use wire::{Note, Resource, code};
 
 use crate::Error;
 use crate::connection::call;
-use crate::connection::fleet::ask;
+use crate::connection::fleet::call_each;
 use crate::connection::link::Link;
 use crate::credentials::secrets::{self, Identities};
 
-pub(crate) const LIMIT: Duration = Duration::from_secs(120);
+pub(crate) const VALIDATION_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Has the engines on each host check the files that a plan would write. Changes no host. The plan gets a
 /// warning for each validator that cannot run.
-pub async fn plan(
+pub async fn validate_files(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
     plan: &mut Plan,
@@ -39,7 +39,7 @@ pub async fn plan(
             steps.entry(step.host.clone()).or_default().push(filled);
         }
     }
-    let answers = ask(links, LIMIT, |host| Some(call::validate(steps.get(host)?.clone()))).await;
+    let answers = call_each(links, VALIDATION_TIMEOUT, |host| Some(call::validate(steps.get(host)?.clone()))).await;
     for (host, answer) in answers {
         match answer {
             Err(note) if note.code == wire::code::FIREWALL_UNMANAGED => return Err(Error::AtHost { host, note }),
@@ -54,7 +54,7 @@ pub async fn plan(
             }
             // Another step may install the validator. If it still cannot run then, the step that needs it warns.
             Ok(warnings) if !plan.steps.iter().any(|step| step.host == host && installs(step)) => {
-                plan.remarks.extend(warnings.iter().map(|warning| on_host(&host, warning)));
+                plan.remarks.extend(warnings.iter().map(|warning| validate_on_host(&host, warning)));
             }
             // A host that does not answer is reported by its steps.
             _ => {}
@@ -63,7 +63,7 @@ pub async fn plan(
     Ok(())
 }
 
-pub(crate) fn on_host(host: &HostName, warning: &Note) -> Note {
+pub(crate) fn validate_on_host(host: &HostName, warning: &Note) -> Note {
     Note::new("plan-on-host").with("host", host).with_note("warning", warning)
 }
 

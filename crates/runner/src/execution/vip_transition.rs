@@ -5,14 +5,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use model::Cluster;
-use planner::moving::{between, first, last, previous_if_unfinished};
+use planner::moving::{overlap_cluster, overlap_steps, previous_if_unfinished, redirect_steps};
 use planner::select::select;
 use planner::{Plan, check};
 use retry::Retry;
 use wire::{ClusterState, Note, Probe, Progress, code};
 
 use crate::connection::call;
-use crate::connection::fleet::ask;
+use crate::connection::fleet::call_each;
 use crate::event::StepOutcome;
 use crate::execution::context::Run;
 use crate::execution::steps::execute;
@@ -30,24 +30,25 @@ pub fn transition_cluster<'p>(
     state: &ClusterState,
     hosts: impl Iterator<Item = &'p Progress>,
 ) -> Option<Cluster> {
-    between(&previous_if_unfinished(state.previous.as_deref(), state.generation, hosts)?, cluster)
+    overlap_cluster(&previous_if_unfinished(state.previous.as_deref(), state.generation, hosts)?, cluster)
 }
 
 /// Whether names still point to the addresses of the `previous` file, and `cluster` changes those addresses. This
 /// happens if the latest file (`generation`) was not completed. The addresses must then be served until names point to
 /// the newest ones.
-pub fn names_at_former<'p>(
+pub fn names_use_former_addresses<'p>(
     cluster: &Cluster,
     previous: Option<&str>,
     generation: u64,
     hosts: impl Iterator<Item = &'p Progress>,
 ) -> bool {
-    previous_if_unfinished(previous, generation, hosts).is_some_and(|previous| between(&previous, cluster).is_some())
+    previous_if_unfinished(previous, generation, hosts)
+        .is_some_and(|previous| overlap_cluster(&previous, cluster).is_some())
 }
 
 /// Executes the steps that serve both addresses, and waits until the new ones answer. `full` is the plan for `between`.
 pub async fn serve_both(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
-    let plan = select(full, &first(between));
+    let plan = select(full, &overlap_steps(between));
     if !check::check(&plan).is_empty() {
         // The main plan then runs without a transition.
         return BTreeMap::new();
@@ -65,7 +66,7 @@ pub async fn serve_both(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeM
 /// Points the names to the new addresses, and then closes the connections at the former ones while these are still
 /// assigned. Once an address is gone, its clients would hang until they time out. `full` is the plan for the new file.
 pub async fn leave_former_addresses(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
-    let plan = select(full, &last(between));
+    let plan = select(full, &redirect_steps(between));
     if !check::check(&plan).is_empty() {
         return BTreeMap::new();
     }
@@ -73,7 +74,7 @@ pub async fn leave_former_addresses(run: &Arc<Run>, between: &Cluster, full: Pla
     if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. })) {
         for (_, vip) in between.vips().filter(|(endpoint, _)| endpoint.former) {
             // Failures are ignored: the host releases the address anyway.
-            ask(&run.links, HANG_UP_TIMEOUT, |_| Some(call::close_connections_to(run.token, vip.address))).await;
+            call_each(&run.links, HANG_UP_TIMEOUT, |_| Some(call::close_connections_to(run.token, vip.address))).await;
         }
     }
     outcomes
@@ -87,7 +88,7 @@ async fn wait_for_new_addresses(run: &Run, between: &Cluster) -> Option<Note> {
         published.filter(|p| !p.endpoint.former && moves(&p.endpoint.name)).map(|p| p.probe).collect();
     let retry = Retry::new(NEW_ADDRESS_TIMEOUT, POLL_INTERVAL);
     loop {
-        let answers = ask(&run.links, POLL_INTERVAL * 20, |_| Some(call::probe(open.clone()))).await;
+        let answers = call_each(&run.links, POLL_INTERVAL * 20, |_| Some(call::probe(open.clone()))).await;
         let reports: Vec<_> = answers.into_values().flatten().flatten().collect();
         open.retain(|probe| !reports.iter().any(|r| r.name == probe.name && r.ok));
         let still = open.first()?;
@@ -108,7 +109,7 @@ mod tests {
         let newest = model::parse(&text("10.88.0.131")).unwrap();
         let kept = |previous: &str, reached: u64| {
             let hosts = [Progress { generation: Some(reached), begun: None }];
-            names_at_former(&newest, Some(&text(previous)), 2, hosts.iter())
+            names_use_former_addresses(&newest, Some(&text(previous)), 2, hosts.iter())
         };
         assert!(kept("10.88.0.101", 1), "the move of generation 2 was cut off");
         assert!(!kept("10.88.0.101", 2), "names point to what generation 2 has");

@@ -39,14 +39,14 @@ impl ImageCopy {
         signer: Option<&str>,
     ) -> Result<Option<Self>, Error> {
         let digest = image.digest.as_str();
-        let answers = fleet::ask(links, QUERY_TIMEOUT, |_| Some(call::image_held(digest.to_owned()))).await;
+        let answers = fleet::call_each(links, QUERY_TIMEOUT, |_| Some(call::image_held(digest.to_owned()))).await;
         let has_image = |host: &HostName| Some(answers.get(host)?.as_ref().ok()?.1);
         let is_target = |link: &&Link| hosts.contains(&link.host) && has_image(&link.host) == Some(false);
         let targets: Vec<_> = links.values().filter(is_target).cloned().collect();
         if targets.is_empty() {
             return Ok(None);
         }
-        let records = fleet::ask(links, QUERY_TIMEOUT, |host| has_image(host)?.then(call::kept)).await;
+        let records = fleet::call_each(links, QUERY_TIMEOUT, |host| has_image(host)?.then(call::kept)).await;
         let holders = fleet::successes(records).into_iter();
         let eligible = holders.filter(|(_, record)| record.state.is_some() || image.content_digest.is_some());
         let sources =

@@ -20,7 +20,7 @@ use crate::connection::link::Link;
 use crate::connection::{call, fleet};
 use crate::images::copy::ImageCopy;
 use crate::images::upload::{CHUNK_TIMEOUT, QUERY_TIMEOUT, Upload};
-use crate::observe::facts::FACTS_LIMIT;
+use crate::observe::facts::FACTS_TIMEOUT;
 use crate::observe::health;
 
 /// The source from which hosts install their engines.
@@ -67,7 +67,7 @@ pub(crate) fn assign<'a>(
 }
 
 /// The most bytes that a host buffers in memory during preflight.
-const EARLY_UPLOAD_LIMIT: u64 = 100 << 20;
+const EARLY_UPLOAD_TIMEOUT: u64 = 100 << 20;
 
 /// Uploads the files in parallel to all hosts that lack them, and resumes interrupted uploads. A failure on any host
 /// ends the run. If an upload is needed, `tell` is called with the size of the largest file.
@@ -78,7 +78,7 @@ pub(crate) async fn upload_images(
 ) -> Result<(), Error> {
     let mut queries = Vec::new();
     for (link, carried) in assigned {
-        queries.push(held_by(link, carried));
+        queries.push(stored_on(link, carried));
     }
     let answers = join_all(queries).await;
     let (mut tasks, mut largest) = (JoinSet::new(), None);
@@ -149,12 +149,13 @@ pub async fn provide_images(
     }
     let stop = CancellationToken::new();
     let mut facts = BTreeMap::new();
-    let answers = fleet::ask(&fleet.links, FACTS_LIMIT, |host| hosts.contains(host).then(|| call::facts(vec![]))).await;
+    let answers =
+        fleet::call_each(&fleet.links, FACTS_TIMEOUT, |host| hosts.contains(host).then(|| call::facts(vec![]))).await;
     for (host, answer) in answers {
         facts.insert(host.clone(), answer.map_err(|note| Error::AtHost { host, note })?);
     }
     upload_images(&assign(&fleet.links, &facts, source), &stop, |_| ()).await?;
-    let stored = health::kept(fleet, QUERY_TIMEOUT).await.0.and_then(|state| state.engines);
+    let stored = health::stored_state_and_progress(fleet, QUERY_TIMEOUT).await.0.and_then(|state| state.engines);
     for image in without_file(stored.as_ref(), source) {
         let targets = facts.iter().filter(|(_, facts)| facts.architecture == image.architecture);
         let targets: Vec<_> = targets.map(|(host, _)| host.clone()).collect();
@@ -185,20 +186,20 @@ pub(crate) async fn upload_during<T>(assigned: Vec<(Link, &ImageFile)>, prefligh
 
 async fn send_ahead(link: &Link, carried: &ImageFile, ended: &watch::Receiver<bool>) -> Result<(), Note> {
     let mut at = 0;
-    let has_nothing = held_by(link, carried).await? == (0, false);
-    while has_nothing && at < carried.bytes.min(EARLY_UPLOAD_LIMIT) && !*ended.borrow() {
-        (at, _) = Upload::of(carried).send_piece(link, at, true).await?;
+    let has_nothing = stored_on(link, carried).await? == (0, false);
+    while has_nothing && at < carried.bytes.min(EARLY_UPLOAD_TIMEOUT) && !*ended.borrow() {
+        (at, _) = Upload::of(carried).send_chunk(link, at, true).await?;
     }
     Ok(())
 }
 
 async fn send(link: &Link, carried: &ImageFile, stop: &CancellationToken) -> Result<(), Note> {
-    match held_by(link, carried).await? {
+    match stored_on(link, carried).await? {
         (_, true) => Ok(()),
         (at, false) => Upload::of(carried).send_from(link, if at > carried.bytes { 0 } else { at }, stop).await,
     }
 }
 
-async fn held_by(link: &Link, carried: &ImageFile) -> Result<(u64, bool), Note> {
+async fn stored_on(link: &Link, carried: &ImageFile) -> Result<(u64, bool), Note> {
     link.call(call::image_held(carried.image.digest.clone()), CHUNK_TIMEOUT).await
 }

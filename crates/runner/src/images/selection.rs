@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, HostName};
-use planner::preflight::{distrusted, lacking, outdated, select_images, upgrade};
+use planner::preflight::{first_image_refusal, newer_data_refusal, select_images, signer_refusal, upgrade};
 use wire::engines::ImageSet;
 use wire::{Facts, Note};
 
@@ -31,7 +31,7 @@ pub(crate) fn choose(
     for image in &given {
         // The first image of an architecture joins the data and the trust of the others.
         let before = stored.map(|stored| stored.nearest(image.architecture));
-        if let Some(note) = distrusted(before, cluster.signer(), image) {
+        if let Some(note) = signer_refusal(before, cluster.signer(), image) {
             return Err(note.into());
         }
         let version = |name: &str| image.version(name);
@@ -39,13 +39,13 @@ pub(crate) fn choose(
             warnings.extend(upgrade(cluster, &|name| before.version(name), &version)?);
         }
         let mut users = facts.iter().filter(|(_, facts)| facts.architecture == image.architecture);
-        if let Some((host, note)) = users.find_map(|(host, facts)| Some((host, outdated(facts, version)?))) {
+        if let Some((host, note)) = users.find_map(|(host, facts)| Some((host, newer_data_refusal(facts, version)?))) {
             return Err(Error::AtHost { host: host.clone(), note });
         }
     }
     notes.extend(warnings);
     let images = select_images(cluster, facts, stored, &given)?;
-    match images.as_ref().and_then(|images| lacking(cluster, facts, images)) {
+    match images.as_ref().and_then(|images| first_image_refusal(cluster, facts, images)) {
         Some((host, note)) => Err(Error::AtHost { host, note }),
         None => Ok(images),
     }

@@ -35,12 +35,12 @@ impl<'a> Upload<'a> {
     pub async fn send_from(&self, link: &Link, mut at: u64, stop: &CancellationToken) -> Result<(), Note> {
         let mut whole = false;
         while !whole && !stop.is_cancelled() {
-            (at, whole) = self.send_piece(link, at, false).await?;
+            (at, whole) = self.send_chunk(link, at, false).await?;
         }
         Ok(())
     }
 
-    pub async fn send_piece(&self, link: &Link, at: u64, ahead: bool) -> Result<(u64, bool), Note> {
+    pub async fn send_chunk(&self, link: &Link, at: u64, ahead: bool) -> Result<(u64, bool), Note> {
         let mut data = vec![0; self.size.saturating_sub(at).min(CHUNK_SIZE) as usize];
         File::open(self.path).and_then(|file| file.read_exact_at(&mut data, at)).map_err(|error| {
             Note::new("engines-failed").with("error", format!("cannot read {}: {error}", self.path.display()))

@@ -11,7 +11,7 @@ use crate::connection::fleet::Fleet;
 use crate::connection::link::Link;
 use crate::observe::survey::{self, PROBE_TIMEOUT, TRIES};
 
-pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check> {
+pub(crate) async fn component_checks(cluster: &Cluster, fleet: &Fleet) -> Vec<Check> {
     let mut all = Vec::new();
     for component in components::all() {
         for (name, probe) in component.monitoring().status_probes(cluster) {

@@ -7,26 +7,26 @@ use model::HostName;
 /// The bounds of a host's clock minus this machine's, in milliseconds.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Offset {
-    least: i64,
-    most: i64,
+    lower_bound: i64,
+    upper_bound: i64,
 }
 
 impl Offset {
     /// The host read `clock` after it had worked on the request for `worked`, and before its reply was `received`.
     pub(crate) fn new(sent: i64, worked: i64, clock: i64, received: i64) -> Self {
         let least = clock.saturating_sub(received);
-        Self { least, most: clock.saturating_sub(sent).saturating_sub(worked).max(least) }
+        Self { lower_bound: least, upper_bound: clock.saturating_sub(sent).saturating_sub(worked).max(least) }
     }
 }
 
 /// One offset for each host. They lie as close together as their bounds allow, so every difference is real.
 pub(crate) fn estimate(offsets: &BTreeMap<HostName, Offset>) -> BTreeMap<HostName, i64> {
-    let mut bounds: Vec<i64> = offsets.values().flat_map(|offset| [offset.least, offset.most]).collect();
+    let mut bounds: Vec<i64> = offsets.values().flat_map(|offset| [offset.lower_bound, offset.upper_bound]).collect();
     bounds.sort_unstable();
     // Any median of the bounds has the least total distance to the intervals, and lies in all of them if one value does.
     let (lower, upper) = bounds.split_at(offsets.len());
     let common = lower.last().zip(upper.first()).map_or(0, |(low, high)| 0_i64.clamp(*low, *high));
-    offsets.iter().map(|(host, offset)| (host.clone(), common.clamp(offset.least, offset.most))).collect()
+    offsets.iter().map(|(host, offset)| (host.clone(), common.clamp(offset.lower_bound, offset.upper_bound))).collect()
 }
 
 #[cfg(test)]

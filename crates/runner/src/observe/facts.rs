@@ -12,15 +12,15 @@ use wire::{ClusterState, Comparison, FactQuery, Facts, LockGrant, LockRequest, N
 
 use crate::Error;
 use crate::connection::call;
-use crate::connection::fleet::{Fleet, Replies, ask_hosts};
+use crate::connection::fleet::{Fleet, Replies, call_hosts};
 use crate::connection::link::Link;
 use crate::credentials::secrets;
 use crate::observe::clock_skew::{self, Offset};
 
 /// A host that has not answered by then is treated as lost.
-const LIMIT: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 /// For the facts of all hosts.
-pub const FACTS_LIMIT: Duration = Duration::from_secs(30);
+pub const FACTS_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// What one pass over all hosts saw.
 pub struct FleetFacts {
@@ -30,30 +30,30 @@ pub struct FleetFacts {
 }
 
 /// Asks every connected host for its facts; `more` adds queries of the caller's own.
-pub async fn facts(
+pub async fn collect(
     cluster: &Cluster,
     fleet: &mut Fleet,
     limit: Duration,
     more: impl Fn(&model::Host) -> Vec<FactQuery>,
 ) -> FleetFacts {
-    let answers = ask_facts(cluster, &fleet.links, limit, more).await;
-    told(fleet, answers)
+    let answers = request_facts(cluster, &fleet.links, limit, more).await;
+    from_replies(fleet, answers)
 }
 
 /// The hosts' replies to one request for facts.
-pub struct Answers {
+pub struct FactReplies {
     replies: Replies<(Facts, Offset)>,
 }
 
 /// Asks these hosts for their facts, and for what `more` adds.
-pub async fn ask_facts(
+pub async fn request_facts(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
     limit: Duration,
     more: impl Fn(&model::Host) -> Vec<FactQuery>,
-) -> Answers {
+) -> FactReplies {
     let (sent, clock) = (Instant::now(), now_ms());
-    let replies = ask_hosts(cluster, links, limit, |host| {
+    let replies = call_hosts(cluster, links, limit, |host| {
         let mut queries = planner::desired::queries(cluster, host);
         queries.extend(more(host));
         Some(call::facts(queries).and_then(move |facts| {
@@ -63,11 +63,11 @@ pub async fn ask_facts(
         }))
     })
     .await;
-    Answers { replies }
+    FactReplies { replies }
 }
 
 /// Extracts the facts and clock offsets from the replies. A host with an error is marked as absent.
-pub fn told(fleet: &mut Fleet, Answers { replies }: Answers) -> FleetFacts {
+pub fn from_replies(fleet: &mut Fleet, FactReplies { replies }: FactReplies) -> FleetFacts {
     let replies = fleet.require(replies).into_iter();
     let (facts, offsets) = replies.map(|(host, (facts, offset))| ((host.clone(), facts), (host, offset))).unzip();
     FleetFacts { facts, skew_ms: clock_skew::estimate(&offsets) }
@@ -89,7 +89,7 @@ pub async fn compare(
 ) -> (Plan, BTreeMap<HostName, LockGrant>) {
     let wanted = planner::desired::per_host(&planner::desired::parts(cluster, facts, recover_with, supply));
     let answers = fleet
-        .ask_all(LIMIT, |host| {
+        .call_all(REQUEST_TIMEOUT, |host| {
             let resources = wanted.get(host).map(Vec::as_slice).unwrap_or_default();
             let filled = resources.iter().map(|r| secrets::fill(r, &state.secrets));
             let filled = filled.map(|r| components::attach_inputs(r, cluster, &state.secrets.passwords)).collect();
@@ -112,16 +112,19 @@ pub async fn compare(
 }
 
 /// Stores the cluster state on the state hosts. A majority must have it before anything depends on it.
-pub async fn store(fleet: &mut Fleet, keepers: &[HostName], token: u64, state: &ClusterState) -> Result<(), Error> {
+pub async fn store(fleet: &mut Fleet, state_hosts: &[HostName], token: u64, state: &ClusterState) -> Result<(), Error> {
     let state = ClusterState { token: Some(token), ..state.clone() };
-    let answers =
-        fleet.ask_all(LIMIT, |host| keepers.contains(host).then(|| call::store(token, Box::new(state.clone())))).await;
+    let answers = fleet
+        .call_all(REQUEST_TIMEOUT, |host| {
+            state_hosts.contains(host).then(|| call::store(token, Box::new(state.clone())))
+        })
+        .await;
     let stored = answers.values().filter(|a| a.is_ok()).count();
-    if stored * 2 > keepers.len() {
+    if stored * 2 > state_hosts.len() {
         return Ok(());
     }
     let refusal = answers.into_values().find_map(Result::err);
     Err(Error::Noted(refusal.unwrap_or_else(|| {
-        fleet.explain(Note::new("state-no-majority").with("stored", stored).with("keepers", keepers.len()))
+        fleet.explain(Note::new("state-no-majority").with("stored", stored).with("keepers", state_hosts.len()))
     })))
 }

@@ -7,23 +7,23 @@ use model::{Cluster, Host, HostName};
 use planner::health::{ClusterReports, Health, State, health_from, probes};
 use planner::leave::unfinished_replacements;
 use planner::moving::{previous_if_unfinished, probes_of_former};
-use planner::owed::{UNDER_WAY, instead_of_apply, owed};
+use planner::owed::{UNDER_WAY, instead_of_apply, pending_changes};
 use planner::slow::SlowHosts;
 use wire::engines::{Condition, Image, ImageSet};
-use wire::maintenance::{Maintained, Maintenance};
+use wire::maintenance::{Maintenance, MaintenanceEntry};
 use wire::state::ClusterSecrets;
 use wire::{ClusterState, Note, Probe, ProbeReport, Progress, code, reading};
 
 use crate::Error;
 use crate::connection::call;
-use crate::connection::fleet::{Fleet, Replies, ask_hosts, partition, successes};
+use crate::connection::fleet::{Fleet, Replies, call_hosts, partition, successes};
 use crate::credentials::rotation;
 use crate::execution::vip_transition::transition_cluster;
 use crate::observe::endpoints;
-use crate::observe::facts::FACTS_LIMIT;
+use crate::observe::facts::FACTS_TIMEOUT;
 pub use crate::observe::probe_cache::Round;
 use crate::state::maintenance_list::remarks;
-use crate::state::revision::keepers;
+use crate::state::revision::state_hosts;
 
 /// The note code for a cluster that is not deployed on any host.
 pub const NOT_DEPLOYED: &str = "not-deployed";
@@ -35,24 +35,27 @@ const MAX_REPETITIONS: usize = 5;
 type Probed = Replies<Vec<ProbeReport>>;
 
 /// The newest cluster state on any host, and each host's progress in applying it.
-pub async fn kept(fleet: &mut Fleet, limit: Duration) -> (Option<ClusterState>, BTreeMap<HostName, Progress>) {
-    let Kept { state, progress, .. } = stored_records(fleet, limit).await;
+pub async fn stored_state_and_progress(
+    fleet: &mut Fleet,
+    limit: Duration,
+) -> (Option<ClusterState>, BTreeMap<HostName, Progress>) {
+    let StoredRecords { state, progress, .. } = stored_records(fleet, limit).await;
     (state, progress)
 }
 
 /// The stored records of all hosts, merged.
-pub struct Kept {
+pub struct StoredRecords {
     pub state: Option<ClusterState>,
     progress: BTreeMap<HostName, Progress>,
-    maintained: Vec<Maintained>,
+    maintained: Vec<MaintenanceEntry>,
     images: BTreeMap<HostName, Condition>,
     /// Hosts that have missed a rotation, which does not advance the generation.
     old_passwords: Vec<HostName>,
 }
 
 /// Reads the stored state of all connected hosts.
-pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> Kept {
-    let answers = fleet.ask_all(limit, |_| Some(call::kept())).await;
+pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> StoredRecords {
+    let answers = fleet.call_all(limit, |_| Some(call::kept())).await;
     let (mut maintained, mut images) = (Vec::new(), BTreeMap::new());
     let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
     let mut passwords = BTreeMap::new();
@@ -68,7 +71,7 @@ pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> Kept {
         state.as_ref().is_some_and(|newest| newest.generation == *generation && newest.secrets.passwords != *own)
     });
     let old_passwords = passwords.into_keys().collect();
-    Kept { state, progress, maintained: Maintenance::latest(maintained).hosts, images, old_passwords }
+    StoredRecords { state, progress, maintained: Maintenance::latest(maintained).hosts, images, old_passwords }
 }
 
 /// Probes every connected host, probes the client endpoints from this machine, and reports which hosts have not
@@ -83,11 +86,11 @@ pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> He
 pub async fn status_with_reports(
     cluster: &Cluster,
     fleet: &mut Fleet,
-    kept: Kept,
+    kept: StoredRecords,
     latest: &mut Option<Round>,
     limit: Duration,
 ) -> (Health, BTreeMap<HostName, Vec<ProbeReport>>) {
-    let Kept { state, progress, maintained, images, old_passwords } = kept;
+    let StoredRecords { state, progress, maintained, images, old_passwords } = kept;
     let of_images = |condition, note: Note| {
         let hosts: Vec<_> = images.iter().filter(|(_, is)| **is == condition).map(|(host, _)| host.as_str()).collect();
         (!hosts.is_empty()).then(|| note.with("hosts", hosts.join(", ")))
@@ -96,16 +99,16 @@ pub async fn status_with_reports(
     let before = state
         .as_ref()
         .and_then(|state| previous_if_unfinished(state.previous.as_deref(), state.generation, progress.values()));
-    let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(describe).unwrap_or_default();
+    let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(image_remarks).unwrap_or_default();
     let remedy = state.as_ref().and_then(|state| instead_of_apply(&state.moves, &progress));
-    let rotating = state.as_ref().and_then(rotation::owed);
+    let rotating = state.as_ref().and_then(rotation::pending_rotation_note);
     let leaving = state
         .as_ref()
         .filter(|state| !state.leaving.is_empty())
         .map(|state| Note::new(code::REMOVAL_NOT_ENDED).with("hosts", state.leaving.join(",")));
     let owed = match state {
         Some(state) => {
-            let mut lacks = owed(state.generation, &keepers(cluster), &progress);
+            let mut lacks = pending_changes(state.generation, &state_hosts(cluster), &progress);
             if !old_passwords.is_empty() && lacks.iter().all(|note| note.code != UNDER_WAY) {
                 let hosts = crate::connection::fleet::comma_separated(&old_passwords);
                 lacks.push(Note::new("status-old-passwords").with("hosts", hosts));
@@ -136,7 +139,7 @@ pub async fn status_with_reports(
     let mut slow = SlowHosts::new(Duration::ZERO);
     for repetition in 0..MAX_REPETITIONS {
         let reports = successes(answers.clone());
-        let is_final = late(&answers).is_empty() || (repetition > 0 && !slow.explains_timeout(&reports));
+        let is_final = slow_hosts(&answers).is_empty() || (repetition > 0 && !slow.explains_timeout(&reports));
         if is_final && !reports.values().flatten().any(planner::login::is_pending) {
             break;
         }
@@ -174,7 +177,7 @@ fn new_holders(before: &Cluster, answers: &Probed) -> Probed {
 
 /// The hosts on which a probe timed out while the same component passes a probe somewhere. A disk that stalls for a
 /// second is not a fault of the cluster, so the round is repeated.
-fn late(answers: &Probed) -> BTreeSet<HostName> {
+fn slow_hosts(answers: &Probed) -> BTreeSet<HostName> {
     let seen: Vec<_> = answers.iter().filter_map(|(host, answer)| Some((host, answer.as_ref().ok()?))).collect();
     let well: BTreeSet<&str> =
         seen.iter().flat_map(|(_, reports)| reports.iter()).filter(|r| r.ok).map(|r| r.component.as_str()).collect();
@@ -183,16 +186,16 @@ fn late(answers: &Probed) -> BTreeSet<HostName> {
 }
 
 /// One remark for each image. Only a mixed cluster names the architectures.
-fn describe(images: &ImageSet) -> Vec<Note> {
+fn image_remarks(images: &ImageSet) -> Vec<Note> {
     let is_mixed = images.images().count() > 1;
     let qualified = |image: &Image| {
-        Note::new("status-engines-of").with("architecture", image.architecture).with_note("image", &of_image(image))
+        Note::new("status-engines-of").with("architecture", image.architecture).with_note("image", &image_remark(image))
     };
-    images.images().map(|image| if is_mixed { qualified(image) } else { of_image(image) }).collect()
+    images.images().map(|image| if is_mixed { qualified(image) } else { image_remark(image) }).collect()
 }
 
 /// The remark with an image's digest and engine versions.
-fn of_image(image: &Image) -> Note {
+fn image_remark(image: &Image) -> Note {
     let engines = components::all().iter().filter_map(|c| c.descriptor().engine).map(|engine| engine.package);
     let mut engines: Vec<_> =
         engines.filter_map(|name| Some(format!("{name} {}", image.packages.get(name)?.version))).collect();
@@ -216,25 +219,25 @@ impl Probing<'_> {
     }
 
     /// Runs the probes on every host, except those that `skipping` makes unnecessary.
-    async fn ask(&self, fleet: &mut Fleet, limit: Duration, skipping: Option<&Round>) -> Probed {
+    async fn probe_hosts(&self, fleet: &mut Fleet, limit: Duration, skipping: Option<&Round>) -> Probed {
         let request = |host: &Host| {
             let mut probes = self.probes(host);
             probes.retain(|probe| !skipping.is_some_and(|round| round.skips(&probe.name)));
             Some(call::probe(probes))
         };
-        let answers = ask_hosts(self.cluster, &fleet.links, limit, request).await;
+        let answers = call_hosts(self.cluster, &fleet.links, limit, request).await;
         fleet.mark_disconnected(&answers);
         answers
     }
 
     /// Probes the client endpoints from this machine.
-    pub async fn probe_from_here(&self) -> Vec<ProbeReport> {
+    pub async fn probe_as_client(&self) -> Vec<ProbeReport> {
         endpoints::probe_endpoints(self.moving.unwrap_or(self.cluster)).await
     }
 
     /// One round of probes, on the hosts and from this machine at the same time.
     async fn probe_round(&self, fleet: &mut Fleet, limit: Duration) -> (Probed, Vec<ProbeReport>) {
-        tokio::join!(self.ask(fleet, limit, None), self.probe_from_here())
+        tokio::join!(self.probe_hosts(fleet, limit, None), self.probe_as_client())
     }
 
     /// The same, without the probes that the latest round makes unnecessary.
@@ -245,7 +248,7 @@ impl Probing<'_> {
         limit: Duration,
     ) -> (Probed, Vec<ProbeReport>) {
         if let Some(round) = latest.as_ref().filter(|round| round.is_reusable()) {
-            let others = self.ask(fleet, limit, Some(round)).await;
+            let others = self.probe_hosts(fleet, limit, Some(round)).await;
             if let Some(completed) = round.complete(others) {
                 return completed;
             }
@@ -273,7 +276,7 @@ pub async fn stored_secrets(fleet: &mut Fleet) -> Result<ClusterSecrets, Error> 
 
 /// The cluster state that the control hosts store.
 pub async fn stored_state(fleet: &mut Fleet) -> Result<wire::ClusterState, Error> {
-    kept(fleet, FACTS_LIMIT).await.0.ok_or_else(|| fleet.no_state().into())
+    stored_state_and_progress(fleet, FACTS_TIMEOUT).await.0.ok_or_else(|| fleet.missing_state_error().into())
 }
 
 #[cfg(test)]
@@ -288,7 +291,7 @@ mod tests {
             (HostName::from(host), Ok(vec![report]))
         };
         let again = |answers: &[(HostName, Result<Vec<ProbeReport>, Note>)]| {
-            late(&answers.iter().cloned().collect()).iter().map(ToString::to_string).collect::<Vec<_>>()
+            slow_hosts(&answers.iter().cloned().collect()).iter().map(ToString::to_string).collect::<Vec<_>>()
         };
         assert_eq!(again(&[answer("a", "etcd", true, 3), answer("b", "etcd", false, 1000)]), ["b"]);
         assert!(again(&[answer("a", "etcd", true, 3), answer("b", "etcd", false, 3)]).is_empty(), "it said no");

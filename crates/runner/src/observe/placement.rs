@@ -7,11 +7,11 @@ use model::{Cluster, HostName};
 use wire::placement::{DEADLINE_S, PAGE_LIMIT_S};
 use wire::query;
 
-use crate::actions::maintenance::{listed, stoppable};
+use crate::actions::maintenance::{entries, stoppable_hosts};
 use crate::connection::call;
 use crate::connection::fleet::Fleet;
 
-const LIMIT: Duration = Duration::from_secs(DEADLINE_S + 2 * PAGE_LIMIT_S);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(DEADLINE_S + 2 * PAGE_LIMIT_S);
 /// Another host is tried only after a quick failure: an API that hangs does so for all of them.
 const RETRY_WINDOW: Duration = Duration::from_secs(2);
 
@@ -22,7 +22,7 @@ pub async fn read(cluster: &Cluster, fleet: &Fleet) -> Option<Placement> {
     let absent: Vec<_> = fleet.absent.keys().collect();
     let (begun, mut failure) = (Instant::now(), None);
     for link in placement::readers(cluster).into_iter().filter_map(|host| fleet.links.get(&host.name)) {
-        let facts = link.call(call::facts(vec![query().into()]), LIMIT).await;
+        let facts = link.call(call::facts(vec![query().into()]), QUERY_TIMEOUT).await;
         match facts.and_then(|facts| facts.get(&query()).cloned().unwrap_or(Ok(None))) {
             Ok(Some(inventory)) => return Some(Placement::assess(cluster, inventory, &absent)),
             Ok(None) => {}
@@ -38,7 +38,7 @@ pub async fn read(cluster: &Cluster, fleet: &Fleet) -> Option<Placement> {
 /// What stopping these hosts does to the pods, if the hosts in maintenance are stopped too.
 pub async fn impact(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Impact {
     let Some(placement) = read(cluster, fleet).await else { return Impact::default() };
-    let mut in_maintenance = stoppable(listed(fleet).await);
+    let mut in_maintenance = stoppable_hosts(entries(fleet).await);
     in_maintenance.retain(|host| !hosts.contains(host));
     placement.impact(hosts, &in_maintenance)
 }

@@ -10,8 +10,8 @@ use model::{Host, HostName};
 use wire::{Note, query};
 
 use crate::connection::call;
-use crate::connection::fleet::{Fleet, ask, successes};
-use crate::observe::facts::FACTS_LIMIT;
+use crate::connection::fleet::{Fleet, call_each, successes};
+use crate::observe::facts::FACTS_TIMEOUT;
 
 pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// A probe has one second, which a busy engine may miss.
@@ -24,7 +24,7 @@ pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Ho
         let probe = |name: &HostName| {
             hosts.iter().any(|host| host.name == *name).then(|| call::probe(vec![survey.probe.clone()]))
         };
-        let answers = successes(ask(&fleet.links, PROBE_TIMEOUT, probe).await);
+        let answers = successes(call_each(&fleet.links, PROBE_TIMEOUT, probe).await);
         let answered = answers.len();
         let conclusive = answers.into_iter().filter_map(|(host, mut all)| Some((host, all.pop().filter(|it| it.ok)?)));
         reports = conclusive.collect();
@@ -62,10 +62,10 @@ pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Ho
 async fn firewalls(survey: &Survey, result: &SurveyResult, fleet: &Fleet) -> BTreeMap<HostName, Note> {
     let query = || query::firewall(survey.openings.clone());
     let request = |host: &HostName| result.suspects.contains(host).then(|| call::facts(vec![query().into()]));
-    let answers = successes(ask(&fleet.links, FACTS_LIMIT, request).await);
+    let answers = successes(call_each(&fleet.links, FACTS_TIMEOUT, request).await);
     let named = |(host, facts): (HostName, wire::Facts)| {
         let refusal = facts.get(&query())?.as_ref()?;
-        let note = Note::new(survey.firewall_note).with("by", &refusal.by).with("what", refusal.what());
+        let note = Note::new(survey.firewall_note).with("by", &refusal.by).with("what", refusal.describe_ports());
         Some((host, note.with("lines", refusal.lines.join("\n"))))
     };
     answers.into_iter().filter_map(named).collect()

@@ -13,7 +13,7 @@ use crate::connection::link::Link;
 use crate::connection::{call, fleet};
 use crate::event::Event;
 
-const PROBE_LIMIT: Duration = Duration::from_secs(3);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The transfers that the hosts report. A joiner does not know its total, so that comes from the other members.
 pub(crate) fn running(reports: &Reports) -> Vec<Note> {
@@ -36,7 +36,7 @@ fn healing((host, fault): &(HostName, Note)) -> Option<Note> {
 }
 
 /// Everything that is in progress according to one round of probes.
-pub(crate) fn of_reports(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
+pub(crate) fn from_reports(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let mut notes = running(reports);
     for component in components::all().iter() {
         notes.extend(component.monitoring().cross_host_faults(cluster, reports).iter().filter_map(healing));
@@ -45,7 +45,7 @@ pub(crate) fn of_reports(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
 }
 
 /// The same from a cluster's health.
-pub fn of_health(health: &Health) -> Vec<Note> {
+pub fn from_health(health: &Health) -> Vec<Note> {
     let running = health.remarks.iter().filter(|note| note.code.starts_with(PROGRESS_PREFIX)).cloned();
     running.chain(health.components.iter().flat_map(|component| &component.notes).filter_map(healing)).collect()
 }
@@ -61,7 +61,7 @@ pub async fn probe(
         probes.retain(|probe| selected(host, &probe.component));
         (!probes.is_empty()).then(|| call::probe(probes))
     };
-    running(&fleet::successes(fleet::ask(links, PROBE_LIMIT, request).await))
+    running(&fleet::successes(fleet::call_each(links, PROBE_TIMEOUT, request).await))
 }
 
 /// Sends an [`Event::Transfers`] whenever the counts of one wait change, and an empty one when it is dropped.

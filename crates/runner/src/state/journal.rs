@@ -19,7 +19,7 @@ pub struct Journal {
     file: Mutex<fs::File>,
 }
 
-fn failed(what: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> Error {
+fn write_error(what: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> Error {
     move |source| Error::File { what, path: path.to_owned(), source }
 }
 
@@ -38,14 +38,15 @@ impl Journal {
             std::process::id(),
         );
         let directory = state_directory.join("runs").join(&stamp);
-        atomic_file::create_dir_all(&directory, 0o700).map_err(failed("cannot create the directory", &directory))?;
+        atomic_file::create_dir_all(&directory, 0o700)
+            .map_err(write_error("cannot create the directory", &directory))?;
         let path = directory.join("journal.jsonl");
         let file = fs::OpenOptions::new()
             .create(true)
             .append(true)
             .mode(0o600)
             .open(&path)
-            .map_err(failed("cannot open", &path))?;
+            .map_err(write_error("cannot open", &path))?;
         Ok(Self { run: stamp, directory, file: Mutex::new(file) })
     }
 
@@ -57,7 +58,7 @@ impl Journal {
         line.push(b'\n');
         let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
         let path = self.directory.join("journal.jsonl");
-        file.write_all(&line).and_then(|()| file.sync_data()).map_err(failed("cannot write", &path))
+        file.write_all(&line).and_then(|()| file.sync_data()).map_err(write_error("cannot write", &path))
     }
 
     /// Appends a line to the run's log. Write errors are ignored, because resuming relies only on the journal.
@@ -70,7 +71,7 @@ impl Journal {
     }
 
     /// Saves a document of the run, such as its plan.
-    pub fn keep(&self, name: &str, value: &impl Serialize) -> Result<(), Error> {
+    pub fn save_document(&self, name: &str, value: &impl Serialize) -> Result<(), Error> {
         let bytes = serde_json::to_vec_pretty(value).unwrap_or_default();
         write_private(&self.directory.join(name), &bytes)
     }
@@ -79,7 +80,7 @@ impl Journal {
 /// Atomically and durably writes a file that only the operator can read.
 pub fn write_private(path: &Path, bytes: &[u8]) -> Result<(), Error> {
     if let Some(parent) = path.parent() {
-        atomic_file::create_dir_all(parent, 0o700).map_err(failed("cannot create the directory", parent))?;
+        atomic_file::create_dir_all(parent, 0o700).map_err(write_error("cannot create the directory", parent))?;
     }
-    atomic_file::write(path, bytes, atomic_file::PRIVATE).map_err(failed("cannot write", path))
+    atomic_file::write(path, bytes, atomic_file::PRIVATE).map_err(write_error("cannot write", path))
 }

@@ -10,14 +10,14 @@ use wire::lock::LOCK_TTL_MS;
 use wire::{Facts, LockGrant, LockRequest, Note, code};
 
 use crate::connection::call;
-use crate::connection::fleet::{ask, comma_separated, successes};
+use crate::connection::fleet::{call_each, comma_separated, successes};
 use crate::connection::link::Link;
 use crate::observe::facts::now_ms;
 
-/// Fails with the reason unless a majority of the state hosts (`keepers`) granted the lock.
-pub fn granted(keepers: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> Result<(), Note> {
-    let yes = keepers.iter().filter(|k| matches!(grants.get(k), Some(LockGrant::Granted))).count();
-    if yes * 2 > keepers.len() {
+/// Fails with the reason unless a majority of the state hosts granted the lock.
+pub fn require_majority(state_hosts: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> Result<(), Note> {
+    let yes = state_hosts.iter().filter(|k| matches!(grants.get(k), Some(LockGrant::Granted))).count();
+    if yes * 2 > state_hosts.len() {
         return Ok(());
     }
     let refusals = grants.iter().filter_map(|(host, grant)| match grant {
@@ -33,16 +33,16 @@ pub fn granted(keepers: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> 
             .with("left", (holder.left_ms + 999) / 1000)
             .with("host", host),
         None => {
-            let missing = keepers.iter().filter(|k| !matches!(grants.get(*k), Some(LockGrant::Granted)));
+            let missing = state_hosts.iter().filter(|k| !matches!(grants.get(*k), Some(LockGrant::Granted)));
             Note::new("lock-no-majority")
                 .with("granted", yes)
-                .with("keepers", keepers.len())
+                .with("keepers", state_hosts.len())
                 .with("missing", comma_separated(missing))
         }
     })
 }
 
-/// Adds the root cause to an error of [`granted`].
+/// Adds the root cause to an error of [`require_majority`].
 pub fn explain(fleet: &crate::Fleet, refusal: Note) -> Note {
     if refusal.code == code::LOCK_HELD { refusal } else { fleet.explain(refusal) }
 }
@@ -50,7 +50,7 @@ pub fn explain(fleet: &crate::Fleet, refusal: Note) -> Note {
 /// Fails if too few hosts are connected to grant the lock.
 pub fn require_reachable_majority(cluster: &model::Cluster, fleet: &crate::Fleet) -> Result<(), Note> {
     let at_best = fleet.links.keys().map(|host| (host.clone(), LockGrant::Granted)).collect();
-    granted(&crate::state::revision::keepers(cluster), &at_best).map_err(|note| fleet.explain(note))
+    require_majority(&crate::state::revision::state_hosts(cluster), &at_best).map_err(|note| fleet.explain(note))
 }
 
 /// A fencing token above all that the hosts have seen. It is at least the current time in milliseconds, and so also
@@ -63,22 +63,23 @@ pub fn next_token(facts: &BTreeMap<HostName, Facts>) -> u64 {
 /// Fails if another run holds the lock. Call it before every request for the lock: a refused request still leaves its
 /// token on the hosts without a grant, and they would reject the holder's remaining steps.
 pub async fn require_free(
-    keepers: &[HostName],
+    state_hosts: &[HostName],
     links: &BTreeMap<HostName, Link>,
     facts: &BTreeMap<HostName, Facts>,
 ) -> Result<(), Note> {
-    if refusal_by(keepers, facts).is_none() {
+    if refusal_by(state_hosts, facts).is_none() {
         return Ok(());
     }
     // The holder may have ended since the facts were collected.
-    let current = ask(links, Duration::from_secs(10), |host| keepers.contains(host).then(|| call::facts(vec![]))).await;
-    refusal_by(keepers, &successes(current)).map_or(Ok(()), Err)
+    let current =
+        call_each(links, Duration::from_secs(10), |host| state_hosts.contains(host).then(|| call::facts(vec![]))).await;
+    refusal_by(state_hosts, &successes(current)).map_or(Ok(()), Err)
 }
 
-fn refusal_by(keepers: &[HostName], facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
+fn refusal_by(state_hosts: &[HostName], facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
     let grant = |facts: &Facts| facts.lock.clone().map_or(LockGrant::Granted, LockGrant::Refused);
     let grants = facts.iter().map(|(host, facts)| (host.clone(), grant(facts))).collect();
-    granted(keepers, &grants).err().filter(|note| note.code == code::LOCK_HELD)
+    require_majority(state_hosts, &grants).err().filter(|note| note.code == code::LOCK_HELD)
 }
 
 /// Renews the lock until dropped. When a majority no longer grants it, `lost` is set and nothing more may begin.
@@ -88,20 +89,20 @@ pub struct Renewer {
 }
 
 impl Renewer {
-    pub fn start(mut links: BTreeMap<HostName, Link>, keepers: Vec<HostName>, token: u64) -> Self {
+    pub fn start(mut links: BTreeMap<HostName, Link>, state_hosts: Vec<HostName>, token: u64) -> Self {
         // The others have the token, and no grant that could expire.
-        links.retain(|host, _| keepers.contains(host));
+        links.retain(|host, _| state_hosts.contains(host));
         let lost = Arc::new(AtomicBool::new(false));
         let flag = Arc::clone(&lost);
         let task = tokio::spawn(async move {
             let pause = Duration::from_millis(LOCK_TTL_MS / 4);
             loop {
                 tokio::time::sleep(pause).await;
-                let answers = ask(&links, pause, |_| Some(call::lock(LockRequest::Renew { token }))).await;
+                let answers = call_each(&links, pause, |_| Some(call::lock(LockRequest::Renew { token }))).await;
                 let grants = successes(answers);
                 // One unresponsive host does not end the lock. The lock is lost when another run has it, or when fewer
                 // than a majority renew it.
-                if granted(&keepers, &grants).is_err() {
+                if require_majority(&state_hosts, &grants).is_err() {
                     flag.store(true, Ordering::SeqCst);
                     return;
                 }
@@ -129,14 +130,15 @@ pub async fn release_partial_grants(
     token: u64,
 ) {
     let here = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Granted));
-    ask(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Release { token }))).await;
+    call_each(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Release { token })))
+        .await;
 }
 
 /// Sends the new holder's token to the hosts that refused it, so that they reject further changes from the previous
 /// holder: a run that lost its majority, or died during a step.
 pub async fn fence(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName, LockGrant>, token: u64) {
     let here = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Refused(_)));
-    ask(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Renew { token }))).await;
+    call_each(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Renew { token }))).await;
 }
 
 /// The run lock of an operation that commits no cluster file, such as a drill or a switchover.
@@ -158,21 +160,21 @@ impl RunLockGuard {
         holder: String,
         run: String,
     ) -> Result<Self, Note> {
-        let (keepers, token, links) =
-            (crate::state::revision::keepers(cluster), next_token(facts), fleet.links.clone());
-        require_free(&keepers, &links, facts).await?;
-        let control = |host: &HostName| keepers.contains(host);
+        let (state_hosts, token, links) =
+            (crate::state::revision::state_hosts(cluster), next_token(facts), fleet.links.clone());
+        require_free(&state_hosts, &links, facts).await?;
+        let control = |host: &HostName| state_hosts.contains(host);
         let acquire = |host: &HostName| {
             let (holder, run, control) = (holder.clone(), run.clone(), control(host));
             Some(call::lock(LockRequest::Acquire { token, holder, run, control }))
         };
-        let grants = successes(ask(&links, Duration::from_secs(10), acquire).await);
-        if let Err(note) = granted(&keepers, &grants) {
+        let grants = successes(call_each(&links, Duration::from_secs(10), acquire).await);
+        if let Err(note) = require_majority(&state_hosts, &grants) {
             release_partial_grants(&links, &grants, token).await;
             return Err(explain(fleet, note));
         }
         fence(&links, &grants, token).await;
-        let renewer = Renewer::start(links.clone(), keepers, token);
+        let renewer = Renewer::start(links.clone(), state_hosts, token);
         Ok(Self { token, links, renewer })
     }
 
@@ -190,7 +192,7 @@ impl RunLockGuard {
 
 /// Releases the lock on all hosts. On a host that misses the request, it expires.
 pub async fn release(links: &BTreeMap<HostName, Link>, token: u64) {
-    ask(links, Duration::from_secs(5), |_| Some(call::lock(LockRequest::Release { token }))).await;
+    call_each(links, Duration::from_secs(5), |_| Some(call::lock(LockRequest::Release { token }))).await;
 }
 
 #[cfg(test)]
@@ -201,13 +203,13 @@ mod tests {
 
     #[test]
     fn the_latest_of_several_holders_is_named() {
-        let keepers: Vec<HostName> = ["node1", "node2", "node3"].map(HostName::from).into();
+        let state_hosts: Vec<HostName> = ["node1", "node2", "node3"].map(HostName::from).into();
         let refused = |token, holder: &str| {
             let (run, since_ms, left_ms) = (holder.to_owned(), 0, 9000);
             LockGrant::Refused(LockHolder { token, holder: holder.to_owned(), run, since_ms, left_ms })
         };
         let grants = [refused(5, "died"), refused(8, "works"), refused(8, "works")];
-        let note = granted(&keepers, &keepers.iter().cloned().zip(grants).collect()).unwrap_err();
+        let note = require_majority(&state_hosts, &state_hosts.iter().cloned().zip(grants).collect()).unwrap_err();
         assert_eq!((note.code.as_str(), note.args["holder"].as_str()), ("lock-held", "works"));
     }
 
@@ -223,6 +225,6 @@ mod tests {
             .unwrap_err();
         let causes: Vec<_> = note.causes().map(|cause| cause.to_string()).collect();
         assert_eq!(causes, ["host-silent host=node1", "ssh-connection-refused host=node2"]);
-        assert_eq!(fleet.no_state().code, "state-unreachable");
+        assert_eq!(fleet.missing_state_error().code, "state-unreachable");
     }
 }

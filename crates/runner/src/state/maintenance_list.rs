@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use model::HostName;
-use wire::maintenance::{Maintained, Maintenance};
+use wire::maintenance::{Maintenance, MaintenanceEntry};
 use wire::{HostRecord, Note};
 
 use crate::Error;
@@ -14,17 +14,17 @@ use crate::observe::facts::now_ms;
 pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The hosts in maintenance, according to the latest list on any host.
-pub async fn listed(fleet: &mut Fleet) -> Vec<Maintained> {
+pub async fn entries(fleet: &mut Fleet) -> Vec<MaintenanceEntry> {
     latest(fleet).await.hosts
 }
 
 pub(crate) async fn latest(fleet: &mut Fleet) -> Maintenance {
-    latest_in(fleet.ask_all(REQUEST_TIMEOUT, |_| Some(call::kept())).await)
+    latest_in(fleet.call_all(REQUEST_TIMEOUT, |_| Some(call::kept())).await)
 }
 
-/// Like [`listed`], for callers that share the fleet with a running request.
-pub(crate) async fn peek(fleet: &Fleet) -> Vec<Maintained> {
-    latest_in(fleet::ask(&fleet.links, REQUEST_TIMEOUT, |_| Some(call::kept())).await).hosts
+/// Like [`entries`], for callers that share the fleet with a running request.
+pub(crate) async fn peek(fleet: &Fleet) -> Vec<MaintenanceEntry> {
+    latest_in(fleet::call_each(&fleet.links, REQUEST_TIMEOUT, |_| Some(call::kept())).await).hosts
 }
 
 fn latest_in(answers: Replies<HostRecord>) -> Maintenance {
@@ -32,12 +32,12 @@ fn latest_in(answers: Replies<HostRecord>) -> Maintenance {
 }
 
 /// Stores the list on all reachable hosts. The others receive it when they return.
-pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> {
+pub async fn store(fleet: &mut Fleet, hosts: &[MaintenanceEntry]) -> Result<(), Error> {
     // This machine's clock may be behind that of the machine that last changed the list.
     let changed_ms = now_ms().max(latest(fleet).await.changed_ms + 1);
     let list = Maintenance { changed_ms, hosts: hosts.to_vec() };
     let request = |me: &HostName| Some(call::maintenance(me.to_string(), list.clone()));
-    for (host, answer) in fleet.ask_all(REQUEST_TIMEOUT, request).await {
+    for (host, answer) in fleet.call_all(REQUEST_TIMEOUT, request).await {
         if let Err(note) = answer {
             return Err(Error::AtHost { host, note });
         }
@@ -46,7 +46,7 @@ pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> 
 }
 
 /// The remarks that `status` shows for these hosts.
-pub fn remarks(hosts: &[Maintained]) -> impl Iterator<Item = Note> {
+pub fn remarks(hosts: &[MaintenanceEntry]) -> impl Iterator<Item = Note> {
     hosts.iter().map(|m| {
         let code = if m.quiet { "host-maintenance" } else { "host-drained" };
         Note::new(code).with("host", &m.host).with("by", &m.by).with("since", stamp(m.since_ms))

@@ -9,11 +9,11 @@ use planner::Plan;
 use wire::{Facts, Progress, StartedRun};
 
 use crate::connection::call;
-use crate::connection::fleet::ask;
+use crate::connection::fleet::call_each;
 use crate::connection::link::Link;
 use crate::event::StepOutcome;
 
-const LIMIT: Duration = Duration::from_secs(5);
+const RECORD_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A run, as the hosts record it.
 pub struct RunProgress {
@@ -23,7 +23,7 @@ pub struct RunProgress {
     pub generation: u64,
     pub at_ms: i64,
     /// The state hosts record the run even without steps: a majority of them shows that it is in progress.
-    pub keepers: Vec<HostName>,
+    pub state_hosts: Vec<HostName>,
 }
 
 impl RunProgress {
@@ -40,27 +40,27 @@ impl RunProgress {
             under_way: false,
         };
         let request = |host: &HostName| {
-            let begun = Some(begun(host)).filter(|it| !it.steps.is_empty() || self.keepers.contains(host))?;
+            let begun = Some(begun(host)).filter(|it| !it.steps.is_empty() || self.state_hosts.contains(host))?;
             Some(call::begin(self.token, begun))
         };
-        ask(links, LIMIT, request).await;
+        call_each(links, RECORD_TIMEOUT, request).await;
     }
 
     /// Records on `hosts` that they have this generation's virtual IP assignment, although other steps remain.
-    pub async fn addressed(&self, links: &BTreeMap<HostName, Link>, hosts: &BTreeSet<HostName>) {
+    pub async fn record_vip_assignment(&self, links: &BTreeMap<HostName, Link>, hosts: &BTreeSet<HostName>) {
         let request = |host: &HostName| hosts.contains(host).then(|| call::addressed(self.token, self.generation));
-        ask(links, LIMIT, request).await;
+        call_each(links, RECORD_TIMEOUT, request).await;
     }
 
     /// Records the end of the run on the hosts that have no steps left.
     pub async fn end(&self, links: &BTreeMap<HostName, Link>, ends: &BTreeMap<HostName, Option<u64>>) {
         let end = |host: &HostName| Some(call::end(self.token, *ends.get(host)?));
-        ask(links, LIMIT, end).await;
+        call_each(links, RECORD_TIMEOUT, end).await;
     }
 }
 
 /// The components of the steps that are not done, by host.
-fn undone(outcomes: &BTreeMap<String, StepOutcome>) -> BTreeMap<&str, Vec<&str>> {
+fn pending_components(outcomes: &BTreeMap<String, StepOutcome>) -> BTreeMap<&str, Vec<&str>> {
     let mut undone: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for (id, _) in outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })) {
         let mut parts = id.split('/');
@@ -77,30 +77,30 @@ pub fn addressed(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
     outcomes: &BTreeMap<String, StepOutcome>,
-    partly: &BTreeSet<HostName>,
+    partial_hosts: &BTreeSet<HostName>,
 ) -> BTreeSet<HostName> {
     // Whether a component assigns virtual IPs.
     let places = |id: &str| components::by_id(id).is_some_and(|c| c.disruption().vip_roles(cluster).assigns);
-    let undone = undone(outcomes);
+    let undone = pending_components(outcomes);
     let knows = |host: &&HostName| {
         undone.get(host.as_str()).is_some_and(|components| !components.iter().copied().any(places))
-            && !partly.contains(*host)
+            && !partial_hosts.contains(*host)
     };
     facts.keys().filter(knows).cloned().collect()
 }
 
 /// The hosts on which the run has ended, each with the generation that it completed. That is `None` if the selection
-/// skipped some of its steps (`partly`). After a run without steps, hosts that are up to date are omitted.
-pub fn ends(
+/// skipped some of its steps (`partial_hosts`). After a run without steps, hosts that are up to date are omitted.
+pub fn finished_hosts(
     facts: &BTreeMap<HostName, Facts>,
     outcomes: &BTreeMap<String, StepOutcome>,
-    partly: &BTreeSet<HostName>,
+    partial_hosts: &BTreeSet<HostName>,
     generation: u64,
 ) -> BTreeMap<HostName, Option<u64>> {
-    let undone = undone(outcomes);
+    let undone = pending_components(outcomes);
     let whole = Progress { generation: Some(generation), begun: None };
     let news = |facts: &Facts| !outcomes.is_empty() || facts.progress != whole;
-    let end = |host: &HostName| (host.clone(), (!partly.contains(host)).then_some(generation));
+    let end = |host: &HostName| (host.clone(), (!partial_hosts.contains(host)).then_some(generation));
     facts
         .iter()
         .filter(|(host, facts)| !undone.contains_key(host.as_str()) && news(facts))
@@ -113,10 +113,10 @@ pub fn ends(
 pub fn take_untouched(
     ends: &mut BTreeMap<HostName, Option<u64>>,
     outcomes: &BTreeMap<String, StepOutcome>,
-    keepers: &[HostName],
+    state_hosts: &[HostName],
 ) -> BTreeMap<HostName, u64> {
     let touched: BTreeSet<&str> = outcomes.keys().filter_map(|id| id.split('/').nth(1)).collect();
-    let untouched = |host: &HostName| !touched.contains(host.as_str()) && !keepers.contains(host);
+    let untouched = |host: &HostName| !touched.contains(host.as_str()) && !state_hosts.contains(host);
     let whole = ends.iter().filter_map(|(host, generation)| Some((host.clone(), (*generation)?)));
     let taken: BTreeMap<_, _> = whole.filter(|(host, _)| untouched(host)).collect();
     ends.retain(|host, _| !taken.contains_key(host));
@@ -164,9 +164,15 @@ mod tests {
             ("etcd/b/run".to_owned(), StepOutcome::Failed(Note::new("host-absent"))),
         ]);
         let some = Some(3);
-        assert_eq!(ends(&facts, &outcomes, &BTreeSet::new(), 3), [(a.clone(), some), (c.clone(), some)].into());
-        assert_eq!(ends(&facts, &outcomes, &[a.clone()].into(), 3), [(a.clone(), None), (c.clone(), some)].into());
+        assert_eq!(
+            finished_hosts(&facts, &outcomes, &BTreeSet::new(), 3),
+            [(a.clone(), some), (c.clone(), some)].into()
+        );
+        assert_eq!(
+            finished_hosts(&facts, &outcomes, &[a.clone()].into(), 3),
+            [(a.clone(), None), (c.clone(), some)].into()
+        );
         // A run without changes updates only the hosts that lack the generation.
-        assert_eq!(ends(&facts, &BTreeMap::new(), &BTreeSet::new(), 3), [(a, some), (c, some)].into());
+        assert_eq!(finished_hosts(&facts, &BTreeMap::new(), &BTreeSet::new(), 3), [(a, some), (c, some)].into());
     }
 }

@@ -11,7 +11,7 @@ use wire::{ClusterState, Facts, Note, code};
 
 /// What the operator's machine remembers of a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Memory {
+pub struct BaseRevision {
     /// The generation that this machine applied or adopted last.
     pub generation: u64,
 }
@@ -34,7 +34,7 @@ pub fn relate(
     cluster: &Cluster,
     text: &str,
     facts: &BTreeMap<HostName, Facts>,
-    memory: Option<&Memory>,
+    memory: Option<&BaseRevision>,
     from_generation: Option<u64>,
 ) -> Result<Relation, Note> {
     if let Some((host, other)) =
@@ -91,7 +91,7 @@ pub(crate) fn latest(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> 
 }
 
 /// The state hosts, which store the cluster state and the run lock: the control hosts, or all hosts if there are none.
-pub fn keepers(cluster: &Cluster) -> Vec<HostName> {
+pub fn state_hosts(cluster: &Cluster) -> Vec<HostName> {
     let control = cluster.with_role(model::Role::Control);
     let hosts = if control.is_empty() { cluster.hosts.iter().collect() } else { control };
     hosts.into_iter().map(|h| h.name.clone()).collect()
@@ -161,10 +161,10 @@ mod tests {
     #[test]
     fn a_file_of_an_older_generation_is_refused() {
         let seen = facts(&[Some(state(3, "new")), Some(state(2, "old"))]);
-        let stale = relate(&cluster(), "mine", &seen, Some(&Memory { generation: 2 }), None).unwrap_err();
+        let stale = relate(&cluster(), "mine", &seen, Some(&BaseRevision { generation: 2 }), None).unwrap_err();
         assert_eq!((stale.code.as_str(), stale.args["generation"].as_str()), ("file-stale", "3"));
         assert!(matches!(
-            relate(&cluster(), "mine", &seen, Some(&Memory { generation: 3 }), None),
+            relate(&cluster(), "mine", &seen, Some(&BaseRevision { generation: 3 }), None),
             Ok(Relation::Next(_))
         ));
     }

@@ -15,7 +15,7 @@ use super::memory::{Remembered, RouteMemory};
 use super::policy::{Failure, decisive_error};
 use super::settings::{Hop, Route, Settings, expand};
 use super::{Config, Fallback, KeyRequest, Local, Omitted};
-use crate::{Auth, Error, Identity, KeyFileReason, Phase, Routing, Sudo, Target, Tried};
+use crate::{Auth, Error, Identity, KeyFileReason, Phase, Routing, Sudo, Target, TriedCredentials};
 
 const ALL: Omitted = Omitted { user: true, port: true, key: true };
 
@@ -244,7 +244,7 @@ fn timeout(phase: Phase) -> Error {
 
 fn refused() -> Error {
     let (host, user) = ("node1".into(), "root".into());
-    Error::AuthRefused { host, user, tried: Tried::Password, methods_left: Vec::new(), partial: false }
+    Error::AuthRefused { host, user, tried: TriedCredentials::Password, methods_left: Vec::new(), partial: false }
 }
 
 fn at_bastion(error: Error) -> Error {

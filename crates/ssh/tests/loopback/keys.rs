@@ -6,7 +6,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use retry::Retry;
-use ssh::{Auth, Error, KeyFileReason, Keys, Secret, Target, Without};
+use ssh::{AgentStatus, Auth, Error, KeyFileReason, Keys, Secret, Target};
 
 use crate::server::{Server, keygen};
 
@@ -78,7 +78,10 @@ async fn a_key_logs_in_however_its_file_was_saved() {
     for name in ["alone", "ALONE.PUB"] {
         fs::write(server.path(name), format!("\u{feff}{public}")).unwrap();
         let error = server.open(name, None).unwrap_err();
-        assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(Without::Agent), .. }), "{error}");
+        assert!(
+            matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(AgentStatus::Agent), .. }),
+            "{error}"
+        );
     }
 }
 
@@ -104,7 +107,7 @@ async fn a_passphrase_is_asked_for_once_and_not_at_all_with_an_agent() {
             Ok(Some(Secret::new(if wrong == 0 { "open barley" } else { "open sesame" }.into())))
         };
         for _ in 0..3 {
-            let auth = Auth::Keys(keys.named(&server.path(name), &mut say).unwrap());
+            let auth = Auth::Keys(keys.load_file(&server.path(name), &mut say).unwrap());
             server.connector().connect(&server.target("root", auth, None)).await.unwrap();
         }
         assert_eq!(prompts, 2, "{name}: one wrong answer and one right one");
@@ -120,7 +123,7 @@ async fn a_passphrase_is_asked_for_once_and_not_at_all_with_an_agent() {
         .status();
     assert!(opened.unwrap().success());
     agent.add(&server.path("open"));
-    let auth = Auth::Keys(agent.keys().await.named(&server.path("locked"), &mut no_passphrase).unwrap());
+    let auth = Auth::Keys(agent.keys().await.load_file(&server.path("locked"), &mut no_passphrase).unwrap());
     server.connector().connect(&server.target("root", auth, None)).await.unwrap();
 }
 
@@ -134,7 +137,7 @@ async fn the_agents_keys_log_in_also_through_a_bastion() {
         fs::remove_file(server.path(kind)).unwrap();
         // Only the agent has the private key. Either path identifies it through the `.pub` file.
         for name in [kind.to_owned(), format!("{kind}.pub")] {
-            let auth = Auth::Keys(agent.keys().await.named(&server.path(&name), &mut no_passphrase).unwrap());
+            let auth = Auth::Keys(agent.keys().await.load_file(&server.path(&name), &mut no_passphrase).unwrap());
             server.connector().connect(&server.target("root", auth, None)).await.unwrap();
         }
     }
@@ -146,16 +149,19 @@ async fn the_agents_keys_log_in_also_through_a_bastion() {
     server.connector().connect(&behind).await.unwrap();
 
     // An agent that fails to sign, or that lacks the key, is reported as the cause.
-    let auth = Auth::Keys(agent.keys().await.named(&server.path("rsa.pub"), &mut no_passphrase).unwrap());
+    let auth = Auth::Keys(agent.keys().await.load_file(&server.path("rsa.pub"), &mut no_passphrase).unwrap());
     agent.run(&["-D"]);
     let error = server.connector().connect(&server.target("root", auth, None)).await.unwrap_err();
     assert!(matches!(error, Error::NotSigned { .. }), "{error}");
-    let error = agent.keys().await.named(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
-    assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(Without::Key), .. }), "{error}");
+    let error = agent.keys().await.load_file(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
+    assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(AgentStatus::Key), .. }), "{error}");
     drop(agent);
     let error =
-        Keys::new(Some(server.path("agent"))).await.named(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
-    assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(Without::Answer(_)), .. }), "{error}");
+        Keys::new(Some(server.path("agent"))).await.load_file(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
+    assert!(
+        matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(AgentStatus::Answer(_)), .. }),
+        "{error}"
+    );
 }
 
 /// A server that accepts only certificates.
@@ -195,7 +201,7 @@ async fn a_certificate_next_to_the_key_logs_in() {
         site.log_in(server.file(kind)).await.unwrap();
         agent.add(&server.path(kind));
         fs::remove_file(server.path(kind)).unwrap();
-        site.log_in(Auth::Keys(agent.keys().await.named(&server.path(kind), &mut no_passphrase).unwrap()))
+        site.log_in(Auth::Keys(agent.keys().await.load_file(&server.path(kind), &mut no_passphrase).unwrap()))
             .await
             .unwrap();
     }
@@ -215,7 +221,7 @@ async fn a_renewed_certificate_on_disk_logs_in_with_the_key_in_the_agent() {
         assert!(encrypt.status().unwrap().success());
         site.sign(kind, "root");
         for name in [kind.to_owned(), format!("{kind}.pub")] {
-            let keys = agent.keys().await.named(&server.path(&name), &mut no_passphrase).unwrap();
+            let keys = agent.keys().await.load_file(&server.path(&name), &mut no_passphrase).unwrap();
             site.log_in(Auth::Keys(keys)).await.unwrap_or_else(|error| panic!("{name}: {error}"));
         }
     }
@@ -230,7 +236,8 @@ async fn a_certificate_only_in_the_agent_logs_in_although_its_key_is_on_disk() {
     agent.add(&key);
     fs::remove_file(site.server.path("id-cert.pub")).unwrap();
     let mut keys = agent.keys().await;
-    for offered in [keys.default_keys(&key, &mut no_passphrase).unwrap(), keys.named(&key, &mut no_passphrase).unwrap()]
+    for offered in
+        [keys.default_keys(&key, &mut no_passphrase).unwrap(), keys.load_file(&key, &mut no_passphrase).unwrap()]
     {
         assert_eq!(offered.len(), 2, "the key and the certificate, once each");
         site.log_in(Auth::Keys(offered)).await.unwrap();

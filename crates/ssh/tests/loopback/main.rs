@@ -17,8 +17,8 @@ use retry::Retry;
 use rstest::rstest;
 use server::{PASSWORD, Server, keygen, password};
 use ssh::{
-    Connector, Error, Exit, HelperPipe, KeyFileReason, Limits, OnUnknownKey, Phase, Program, Secret, Session, Sudo,
-    SudoReason, Target, Trust, Without,
+    AgentStatus, Connector, Error, Exit, HelperPipe, KeyFileReason, Limits, OnUnknownKey, Phase, Program, Secret,
+    Session, Sudo, SudoReason, Target, Trust,
 };
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
@@ -115,7 +115,7 @@ async fn a_failed_login_reports_its_cause() {
     assert!(matches!(connect(password("wrong")).await, Error::AuthRefused { .. }));
 
     fs::copy(server.path("ed25519.pub"), server.path("public")).unwrap();
-    assert_eq!(key_file("public", None), KeyFileReason::PublicKey(Without::Agent));
+    assert_eq!(key_file("public", None), KeyFileReason::PublicKey(AgentStatus::Agent));
     assert_eq!(key_file("locked", None), KeyFileReason::Encrypted);
     assert_eq!(key_file("nothing", None), KeyFileReason::Missing);
     assert_eq!(key_file("locked", Some("open barley")), KeyFileReason::WrongPassphrase);

@@ -119,7 +119,7 @@ impl Server {
     /// Opens a key file, and answers the first passphrase prompt.
     pub fn open(&self, name: &str, passphrase: Option<&str>) -> Result<Auth, Error> {
         let mut say = |_: &Path, wrong| Ok(passphrase.filter(|_| wrong == 0).map(|text| Secret::new(text.into())));
-        let keys = ready(Keys::new(None)).named(&self.path(name), &mut say)?;
+        let keys = ready(Keys::new(None)).load_file(&self.path(name), &mut say)?;
         Ok(Auth::Keys(keys))
     }
 

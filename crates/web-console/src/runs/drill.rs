@@ -6,7 +6,7 @@ use drill::conduct::ProgressEvent;
 use drill::{Expected, NotTested, Observed, Outcome, Prediction, Report, TrialReport};
 use messages::Texts;
 use report::drill::summary;
-use report::drill::trial::{describe_difference, describe_prediction, observed, of_capability};
+use report::drill::trial::{describe_difference, describe_observation, describe_prediction, predicted_and_observed};
 
 use crate::api::{Block, Message, Named, StepState, TrialCapability, TrialView};
 
@@ -92,14 +92,14 @@ fn predicted(prediction: &Prediction, texts: &Texts) -> TrialView {
 
 fn ended(trial: &TrialReport, texts: &Texts) -> TrialView {
     let capabilities = trial.prediction.capabilities.iter().map(|it| {
-        let (promise, seen) = of_capability(trial, it.capability);
+        let (promise, seen) = predicted_and_observed(trial, it.capability);
         TrialCapability {
             capability: Named::capability(it.capability.id(), texts),
             predicted: describe_prediction(promise, texts),
             observed: trial
                 .observation
                 .is_some()
-                .then(|| observed(seen.map_or(Observed::NotAsked, |it| it.observed), texts)),
+                .then(|| describe_observation(seen.map_or(Observed::NotAsked, |it| it.observed), texts)),
             gap_ms: seen.and_then(|seen| seen.gap_ms),
         }
     });

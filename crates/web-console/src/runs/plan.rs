@@ -174,7 +174,7 @@ fn change(change: &PlannedChange, diff: Option<String>, texts: &Texts) -> Change
     ChangeView {
         kind: Named { id: words::kind_id(change.kind).to_owned(), title: words::verb(change, texts) },
         resource: change.key.clone(),
-        drift: words::drifted(change),
+        drift: words::reverts_drift(change),
         details: change.changes.iter().filter_map(|aspect| words::explain(change, aspect, texts)).collect(),
         diff,
     }

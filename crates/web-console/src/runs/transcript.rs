@@ -68,7 +68,7 @@ impl Transcript {
 
     pub fn add_warnings(&mut self, cluster: Cluster) {
         let warning = |text: String| Block::Message { tone: api::Tone::Warning, message: Message::plain(text) };
-        self.add(move |texts| report::warnings::of_file(&cluster, texts).into_iter().map(warning).collect());
+        self.add(move |texts| report::warnings::file_warnings(&cluster, texts).into_iter().map(warning).collect());
     }
 
     pub fn add_plan(&mut self, plan: &Plan, hosts: usize) {

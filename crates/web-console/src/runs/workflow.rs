@@ -8,7 +8,7 @@ use std::time::Duration;
 use messages::Texts;
 use ops::Action;
 use ops::Changes;
-use ops::drill::{DrillOptions, Drilled, Trials};
+use ops::drill::{DrillOptions, DrillOutcome, Trials};
 use ops::handover::Prepared;
 use ops::maintenance::Purpose;
 use ops::node::RemoveOptions;
@@ -27,7 +27,7 @@ use crate::api::{Block, HandoverFile, Message, Operation, RunState};
 /// As much as the CLI's main thread has.
 const STACK_BYTES: usize = 8 << 20;
 /// For blocking tasks that a workflow has left behind.
-const SHUTDOWN_LIMIT: Duration = Duration::from_secs(1);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub struct Context {
     pub session: Session,
@@ -95,7 +95,7 @@ fn isolated<T>(
 ) -> Result<T, Failure> {
     let runtime = tokio::runtime::Runtime::new().map_err(not_started)?;
     let result = catch_unwind(AssertUnwindSafe(|| runtime.block_on(Box::pin(work()))));
-    runtime.shutdown_timeout(SHUTDOWN_LIMIT);
+    runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
     result.unwrap_or_else(|panic| Err(crashed(&*panic)))
 }
 
@@ -145,7 +145,7 @@ fn outcome_of_run(report: &ops::run::Report) -> Outcome {
 /// `texts` is the language of the files that the workflow's command would write.
 pub async fn perform(request: Request, context: &Context, texts: &Texts) -> Result<Outcome, Failure> {
     let Context { session, file, run } = context;
-    if !report::warnings::of_file(&file.cluster, texts).is_empty() {
+    if !report::warnings::file_warnings(&file.cluster, texts).is_empty() {
         run.write(|transcript| transcript.add_warnings(file.cluster.clone()));
     }
     match request {
@@ -261,7 +261,7 @@ async fn drill(context: &Context, faults: Vec<String>, expect_loss: bool, texts:
     let Context { session, file, run } = context;
     let trials = if faults.is_empty() { Trials::All { order: 1, hosts_only: false } } else { Trials::Named(faults) };
     let options = DrillOptions { expect_loss, ..DrillOptions::new(trials) };
-    let Drilled { report, directory } = ops::drill::drill(session, file, options).await?;
+    let DrillOutcome { report, directory } = ops::drill::drill(session, file, options).await?;
     let (path, page) = (directory.join("report.html"), report::drill::page(&report, texts));
     let has_failed = report.trials.iter().any(|trial| trial.outcome == drill::Outcome::Failed);
     let outcome = match report.passed() {

@@ -107,7 +107,7 @@ fn add_listed(view: &mut BackupsView, listing: &Listing, texts: &Texts) {
         view.warnings.extend(caveats.map(|text| Message::plain(format!("{}: {text}", backup.record.name))));
     }
     let gap = |(from, to)| Message::plain(texts.get("backup-hole", &[("from", clock(from)), ("to", clock(to))]));
-    view.warnings.extend(backup::holes(&listing.backups).into_iter().map(gap));
+    view.warnings.extend(backup::unrecoverable_periods(&listing.backups).into_iter().map(gap));
 }
 
 fn clock(at_s: i64) -> String {

@@ -2,7 +2,7 @@
 
 use history::read::{Entry, Filter, Incident, Outage, Timeline};
 use messages::Texts;
-use ops::history::{Report, unread};
+use ops::history::{Report, unreachable_warning};
 use report::timeline::{self, Emphasis};
 use wire::Note;
 use wire::history::DAY_MS;
@@ -25,7 +25,7 @@ pub(super) fn filter(query: HistoryQuery, now_ms: i64) -> Filter {
 pub(super) fn view(report: &Report<Timeline>, limit: Option<usize>, texts: &Texts) -> HistoryView {
     // A full page already tells the client that there may be more.
     let is_cut = report.content.truncated && limit.is_none_or(|limit| report.content.events.len() < limit);
-    let unreachable = report.unreachable.iter().map(|(host, why)| unread(host, why));
+    let unreachable = report.unreachable.iter().map(|(host, why)| unreachable_warning(host, why));
     let warnings = unreachable.chain(is_cut.then(|| Note::new("console-history-incomplete")));
     HistoryView {
         incidents: report.content.incidents.iter().rev().map(|it| incident(it, texts)).collect(),
@@ -52,7 +52,7 @@ fn incident(incident: &Incident, texts: &Texts) -> IncidentView {
 }
 
 fn entry(entry: &Entry, texts: &Texts) -> HistoryEntry {
-    let named = |id: &String| match components::of_leaf(id) {
+    let named = |id: &String| match components::by_leaf(id) {
         Some(_) => Named::component(id, texts),
         None => Named { id: id.clone(), title: texts.subject(id) },
     };

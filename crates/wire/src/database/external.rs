@@ -28,7 +28,7 @@ pub struct ExternalServer {
 
 impl ExternalServer {
     /// `HOST:PORT`, for display.
-    pub fn place(&self) -> String {
+    pub fn host_port(&self) -> String {
         format!("{}:{}", self.host, self.port)
     }
 }

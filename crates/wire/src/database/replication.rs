@@ -45,9 +45,9 @@ pub const ROLLED_BACK: &str = "replication-rolled-back";
 pub const SKIPPED: &str = "replication-skipped";
 
 /// The reasons for refusing [`AgentRequest::Rest`].
-pub const STOP_REFUSALS: [&str; 3] = [LEADS, AWAITS_RELIEF, MAY_TAKE_OVER];
+pub const STOP_REFUSALS: [&str; 3] = [LEADS, AWAITS_REPLACEMENT, MAY_TAKE_OVER];
 pub const LEADS: &str = "database-leads";
-pub const AWAITS_RELIEF: &str = "replication-awaits-relief";
+pub const AWAITS_REPLACEMENT: &str = "replication-awaits-relief";
 pub const MAY_TAKE_OVER: &str = "replication-may-take-over";
 
 /// How long to wait for another replica to become synchronous. A lagging one never does; the primary then continues as
@@ -68,7 +68,7 @@ pub enum AgentRequest {
     Rebuild {},
     /// Compare this replica's tables with the primary's now.
     Verify {},
-    /// Prepare to stop this host's server. Refused with [`LEADS`], [`AWAITS_RELIEF`] or [`MAY_TAKE_OVER`] while the
+    /// Prepare to stop this host's server. Refused with [`LEADS`], [`AWAITS_REPLACEMENT`] or [`MAY_TAKE_OVER`] while the
     /// server is needed; meanwhile, another replica becomes synchronous.
     Rest {},
     /// Pause automatic failover. Only the primary accepts this.

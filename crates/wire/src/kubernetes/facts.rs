@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::{Addons, Master, ObservedLabels, Release, Roles};
+use super::{Addons, ControlPlaneNode, ObservedLabels, Release, Roles};
 use crate::encryption::EncryptionFacts;
 
 /// The state of Kubernetes on a host.
@@ -30,7 +30,7 @@ pub struct NodeFacts {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub self_signed: bool,
     /// The control plane configuration that was last written.
-    pub master: Option<Master>,
+    pub master: Option<ControlPlaneNode>,
     /// That configuration was seen running, its manifests are unchanged, and no certificate is due for renewal.
     pub whole: bool,
     #[serde(default, skip_serializing_if = "EncryptionFacts::is_empty")]

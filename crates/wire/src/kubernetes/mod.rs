@@ -17,8 +17,8 @@ pub use check::{
 pub use facts::{ApiFacts, NodeFacts};
 pub use names::{
     ADMIN_CONFIG, ADMINS, AUDIT_LOGS, BRIDGE, ENCRYPTION_CONFIG, ETCD_CERTIFICATES, ETCD_SECRET, GENERATED_FILES,
-    KEEPER, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, OPERATOR_FILES, PROVISIONER, REGISTRY_ACCOUNTS, SETTINGS,
-    VOLUMES,
+    KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, NODE_DAEMON_UNIT, OPERATOR_FILES, PROVISIONER, REGISTRY_ACCOUNTS,
+    SETTINGS, VOLUMES,
 };
 pub use nodes::{AccessGrant, AccessRequest, ManifestBatch, ManifestUpdate, NodeLabels, ObservedLabels, Taint};
 pub use pki::{
@@ -29,6 +29,6 @@ pub use release::{
     CURRENT, FOLDER, PACKAGES, PAUSE, PROGRAMS, RELEASES, Release, images, list_images_arguments, minor, nested,
     program,
 };
-pub use settings::{Addons, FailoverTiming, Master, Node, Proxy, Roles};
+pub use settings::{Addons, ControlPlaneNode, FailoverTiming, Node, Proxy, Roles};
 pub use suspension::{SUSPENSION, Suspension};
 pub use work::Work;

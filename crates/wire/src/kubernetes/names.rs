@@ -11,7 +11,7 @@ pub const OPERATOR_FILES: &str = "/etc/kubernetes/files";
 pub const ENCRYPTION_CONFIG: &str = "/etc/kubernetes/generated/encryption.json";
 pub const AUDIT_LOGS: &str = "/var/log/kubernetes/audit";
 pub const KUBELET: &str = "kubelet.service";
-pub const KEEPER: &str = "quorate-kube-keeper.service";
+pub const NODE_DAEMON_UNIT: &str = "quorate-kube-keeper.service";
 /// The kubeconfigs of a node's kubelet, and of root on a control plane node. kubeadm uses the same paths.
 pub const KUBELET_CONFIG: &str = "/etc/kubernetes/kubelet.conf";
 pub const ADMIN_CONFIG: &str = "/etc/kubernetes/admin.conf";

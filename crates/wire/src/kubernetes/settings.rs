@@ -46,7 +46,7 @@ impl Proxy {
 /// The complete configuration of a node's control plane. Any change restarts it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Master {
+pub struct ControlPlaneNode {
     pub cluster: String,
     pub version: String,
     /// kubeadm's configuration.
@@ -69,7 +69,7 @@ pub struct Master {
     pub mounts: Vec<String>,
 }
 
-impl Master {
+impl ControlPlaneNode {
     pub fn shares_etcd(&self) -> bool {
         self.etcd_subjects.is_empty()
     }

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 
-use super::{Addons, ETCD_SECRET, Master, NodeLabels, Release, Roles, Suspension, Taint};
+use super::{Addons, ControlPlaneNode, ETCD_SECRET, NodeLabels, Release, Roles, Suspension, Taint};
 use crate::encryption::WriteKey;
 use crate::resource::IssuedCertificate;
 
@@ -52,7 +52,7 @@ pub enum Work {
     },
     /// Runs the control plane with this configuration. `restarts` is set if one is already running.
     Master {
-        master: Master,
+        master: ControlPlaneNode,
         restarts: bool,
         #[serde(default)]
         write_key: WriteKey,
@@ -61,7 +61,7 @@ pub enum Work {
     EncryptSecrets { key: String },
     /// Starts the control plane on an additional node of a new cluster, and registers the node. Does not wait for its
     /// API server.
-    Join { master: Master },
+    Join { master: ControlPlaneNode },
     /// Waits until the control plane that [`Self::Join`] started is ready.
     Joined,
     /// After containerd has changed: waits for the control plane, whose pods the kubelet may have to restart.
@@ -96,7 +96,7 @@ pub enum Work {
     Resume { node: String },
     /// The node stops all pods, and drops its certificates and its bridge. A control plane node records `master`, which
     /// the next run starts.
-    Readdress { node: String, master: Option<Master> },
+    Readdress { node: String, master: Option<ControlPlaneNode> },
     /// Through a control plane node: drains and deletes a node.
     Leave { node: String },
 }

@@ -41,7 +41,7 @@ impl Digest {
     }
 
     /// The blob's path, relative to the registry's blob directory.
-    pub fn place(&self) -> String {
+    pub fn blob_path(&self) -> String {
         format!("sha256/{}/{}/data", &self.0[..2], self.0)
     }
 }

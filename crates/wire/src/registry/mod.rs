@@ -102,7 +102,7 @@ pub struct Revision {
 /// The host that the service name should point to. Of two choices, the later one wins.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Choice {
+pub struct ActiveSelection {
     pub since_ms: i64,
     pub host: String,
 }
@@ -124,7 +124,7 @@ pub struct DaemonStatus {
     pub damaged: Vec<String>,
     pub damaged_count: usize,
     pub peer_serves: bool,
-    pub choice: Option<Choice>,
+    pub choice: Option<ActiveSelection>,
     /// Whether the service name points to this host although it is the standby.
     pub on_standby: bool,
     /// Why it cannot copy the missing content from its peer.

@@ -51,7 +51,7 @@ impl Uploads {
 
     /// The entries of `other` that are newer than those in this list.
     #[must_use]
-    pub fn news(&self, other: &Self) -> Self {
+    pub fn newer_in(&self, other: &Self) -> Self {
         let later =
             |(name, theirs): &(&String, &Upload)| self.0.get(*name).is_none_or(|own| theirs.rank() > own.rank());
         Self(other.0.iter().filter(later).map(|(name, upload)| (name.clone(), upload.clone())).collect())
@@ -112,7 +112,7 @@ mod tests {
     fn merged(lists: &[&Uploads]) -> Uploads {
         let mut all = Uploads::default();
         for list in lists {
-            all.0.extend(all.news(list).0);
+            all.0.extend(all.newer_in(list).0);
         }
         all
     }

@@ -35,19 +35,19 @@ impl Export {
 
 /// One host's check of an export.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Examination {
+pub struct ExportCheck {
     pub export: Export,
     pub host: String,
     /// The host that checks the export at the same time, and whose lock must exclude this host.
     pub partner: Option<String>,
 }
 
-/// The result of an [`Examination`]. `Err` is why root cannot mount the export and write a file there.
-pub type Examined = Result<Found, Note>;
+/// The result of an [`ExportCheck`]. `Err` is why root cannot mount the export and write a file there.
+pub type ExportCheckResult = Result<ExportFacts, Note>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Found {
+pub struct ExportFacts {
     /// The version of NFS that was agreed on.
     pub version: String,
     /// Root is not squashed: it owns the files that it creates, and can change their owner.

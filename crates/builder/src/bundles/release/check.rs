@@ -13,7 +13,7 @@ use super::{Platform, find_image, native_helm_platform, path, read_file, read_li
 /// Fails with everything that the platform needs and the bundle lacks. Returns a warning if the chart could not be rendered.
 /// Helm runs in a temporary directory under `within`.
 pub fn check_platform(cluster: &Cluster, bundle: &Bundle, within: &Path) -> Result<Option<Note>, Note> {
-    let Some(platform) = Platform::of(cluster) else { return Ok(None) };
+    let Some(platform) = Platform::for_cluster(cluster) else { return Ok(None) };
     let paths = platform.paths(platform.version);
     let mut files = BTreeSet::new();
     if platform.install.helm_from.is_none() {
@@ -54,8 +54,8 @@ fn render(platform: Platform<'_>, bundle: &Bundle, within: &Path) -> Result<Opti
 }
 
 /// A warning if the pair would no longer serve a version of the platform. `removed` are names in its catalogue.
-pub fn dropped_platform(cluster: &Cluster, removed: &[String]) -> Option<Note> {
-    let platform = Platform::of(cluster)?;
+pub fn removed_platform_warning(cluster: &Cluster, removed: &[String]) -> Option<Note> {
+    let platform = Platform::for_cluster(cluster)?;
     let versions: Vec<_> = platform.versions(removed).iter().map(ToString::to_string).collect();
     let note = Note::new("bootstrap-drops-platform").with("title", platform.definition.profile().title);
     (!versions.is_empty()).then(|| note.with("versions", versions.join(", ")))
@@ -68,9 +68,9 @@ mod tests {
     #[test]
     fn removing_a_version_of_the_platform_causes_a_warning() {
         let cluster = model::parse(model::preset(model::Preset::Rancher2)).unwrap();
-        let list = Platform::of(&cluster).unwrap().paths(model::Version(2, 14, 4)).images;
+        let list = Platform::for_cluster(&cluster).unwrap().paths(model::Version(2, 14, 4)).images;
         let others = ["files/platform/other-1.0.0.images", "docker.io/library/web:1"].map(str::to_owned);
-        assert_eq!(dropped_platform(&cluster, &others), None);
-        assert_eq!(dropped_platform(&cluster, &[list]).unwrap().args["versions"], "2.14.4");
+        assert_eq!(removed_platform_warning(&cluster, &others), None);
+        assert_eq!(removed_platform_warning(&cluster, &[list]).unwrap().args["versions"], "2.14.4");
     }
 }

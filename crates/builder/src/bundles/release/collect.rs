@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io::{self, Cursor, Read};
 
-use bundle::unreadable;
+use bundle::read_error;
 use components::release;
-use helm::fetch::Verified;
+use helm::fetch::VerifiedChart;
 use net::oci;
 use wire::Note;
 use wire::platform::{Chart, Release, Source};
@@ -43,7 +43,7 @@ pub fn add(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTreeSet<
         into.register_file(path, blob)?;
     }
     if let Some(warning) = platform.unmirrored_warning(&images).filter(|_| platform.cluster.bootstrap.is_some()) {
-        (into.options.warns)(warning);
+        (into.options.on_warning)(warning);
     }
     Ok(images)
 }
@@ -79,7 +79,7 @@ fn add_helm(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<Vec<u8>,
     Ok(own)
 }
 
-fn chart(into: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Result<Verified, Note> {
+fn chart(into: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Result<VerifiedChart, Note> {
     let from = |source| Chart { source, ..release.chart.clone() };
     match into.options.recipe.platform.chart.as_deref() {
         _ if platform.has_local_chart() => platform.local_chart(release),
@@ -99,7 +99,7 @@ fn chart(into: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Res
     }
 }
 
-fn download(into: &Collector<'_>, chart: &Chart, locate: impl Fn(&str) -> String) -> Result<Verified, Note> {
+fn download(into: &Collector<'_>, chart: &Chart, locate: impl Fn(&str) -> String) -> Result<VerifiedChart, Note> {
     // The client's own message has advice, which an `io::Error` would lose.
     let failure = RefCell::new(None);
     let open = |url: &str| -> io::Result<Box<dyn Read>> {
@@ -112,7 +112,7 @@ fn download(into: &Collector<'_>, chart: &Chart, locate: impl Fn(&str) -> String
 
 fn read(into: &Collector<'_>, file: &str) -> Result<Vec<u8>, Note> {
     let path = into.resolve_path(file);
-    fs::read(&path).map_err(unreadable(&path))
+    fs::read(&path).map_err(read_error(&path))
 }
 
 /// Names the download that failed.

@@ -11,14 +11,14 @@ use std::io::{self, Cursor, Read};
 use bundle::Bundle;
 use bundle::archive::read_limited;
 use components::release::{self, Definition};
-use helm::fetch::Verified;
+use helm::fetch::VerifiedChart;
 use model::{ChartLocation, Cluster, Install, Version};
 use wire::platform::{Chart, FOLDER, Release, Source};
 use wire::registry::{Catalogue, Digest, FILES, Image};
 use wire::upstream::Asset;
 use wire::{Architecture, Note};
 
-pub use self::check::{check_platform, dropped_platform};
+pub use self::check::{check_platform, removed_platform_warning};
 pub(super) use self::collect::add;
 pub(super) use self::previous::keep_previous;
 use crate::bundles::collector::verify_digest;
@@ -45,7 +45,7 @@ struct Paths {
 }
 
 impl<'c> Platform<'c> {
-    pub fn of(cluster: &'c Cluster) -> Option<Self> {
+    pub fn for_cluster(cluster: &'c Cluster) -> Option<Self> {
         let ((definition, version), install) = release::of(cluster).zip(cluster.install())?;
         Some(Self { cluster, install, definition, version })
     }
@@ -81,7 +81,7 @@ impl<'c> Platform<'c> {
         matches!(self.install.chart, Some(ChartLocation::Local(_)))
     }
 
-    fn local_chart(self, release: &Release) -> Result<Verified, Note> {
+    fn local_chart(self, release: &Release) -> Result<VerifiedChart, Note> {
         let archive = self.install.inputs.as_ref().and_then(|inputs| inputs.chart.as_deref());
         helm::fetch::fetch(&release.chart, archive, &|_| Err(io::ErrorKind::NotFound.into()))
     }
@@ -123,7 +123,7 @@ fn native_helm_platform() -> String {
 }
 
 /// Verifies an archive as a host does that downloads it from the pair: against the digests that the release pins, if any.
-fn verify(chart: &Chart, name: &str, archive: &[u8]) -> Result<Verified, Note> {
+fn verify(chart: &Chart, name: &str, archive: &[u8]) -> Result<VerifiedChart, Note> {
     let open = |url: &str| -> io::Result<Box<dyn Read>> {
         let bytes = if url == name { archive.to_vec() } else { helm::archive::sha256(archive).into_bytes() };
         Ok(Box::new(Cursor::new(bytes)))
@@ -141,7 +141,7 @@ fn read_blob(bundle: &Bundle, digest: &Digest) -> Result<Vec<u8>, Note> {
 
 /// `None` if the bundle lacks the file, or leaves its content to an earlier bundle.
 fn read_file(bundle: &Bundle, path: &str) -> Result<Option<Vec<u8>>, Note> {
-    let digest = bundle.catalogue.files.get(path).filter(|digest| bundle.carries(digest));
+    let digest = bundle.catalogue.files.get(path).filter(|digest| bundle.contains_blob(digest));
     digest.map(|digest| read_blob(bundle, digest)).transpose()
 }
 

@@ -8,7 +8,7 @@ use crate::bundles::collector::Collector;
 
 /// Must run after the images are added, because a tag that both versions use gets the new content.
 pub fn keep_previous(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<(), Note> {
-    let Some(former) = into.options.former else { return Ok(()) };
+    let Some(former) = into.options.previous else { return Ok(()) };
     let versions = platform.versions(former.catalogue.files.keys());
     let Some(&previous) = versions.range(..platform.version).next_back() else { return Ok(()) };
     let Paths { chart, checksum, images } = platform.paths(previous);

@@ -69,7 +69,7 @@ impl Platform<'_> {
             let stderr = secrets.quote(&String::from_utf8_lossy(&output.stderr));
             return Err(Note::new("bundle-helm-failed").with("said", stderr));
         }
-        let objects = objects::patched(&String::from_utf8_lossy(&output.stdout), &release.patches)?;
+        let objects = objects::parse_and_patch(&String::from_utf8_lossy(&output.stdout), &release.patches)?;
         objects::require_matches(&objects, &release.patches)?;
         let mut images = self.definition.images(release, &objects);
         images.retain(|image| self.needs_bundled(image));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use model::{Cluster, DatabaseMode, DatabaseTls, Endpoint, Host, Through};
+use model::{BalancerKind, Cluster, DatabaseMode, DatabaseTls, Endpoint, Host};
 use secret::Secret;
 use wire::{ExternalServer, Verification};
 
@@ -48,7 +48,7 @@ pub fn uses_maxscale(cluster: &Cluster) -> bool {
 }
 
 pub fn maxscale_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
-    cluster.endpoint(model::DATABASE).filter(|e| e.through == Some(Through::Maxscale))
+    cluster.endpoint(model::DATABASE).filter(|e| e.through == Some(BalancerKind::Maxscale))
 }
 
 /// The external server and its account, without the password and the CA; `None` if Quorate runs the database.

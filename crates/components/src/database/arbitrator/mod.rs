@@ -9,7 +9,7 @@ use std::net::SocketAddr;
 
 use minijinja::context;
 use model::{Cluster, Host};
-use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::galera::group;
 use super::mode;
@@ -52,8 +52,8 @@ impl Component for Arbitrator {
         cluster.arbitrator().into_iter().collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let again = |unit: &str| vec![Touch { unit: unit.to_owned(), effect: UnitEffect::Restart }];
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
+        let again = |unit: &str| vec![UnitTrigger { unit: unit.to_owned(), effect: UnitEffect::Restart }];
         let members: Vec<_> = at.cluster.database_members().iter().map(|h| h.address.to_string()).collect();
         let listen = SocketAddr::new(at.host.address, group::GROUP_PORT).to_string();
         let configuration = render(

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use minijinja::context;
 use model::{Cluster, Endpoint, Host, Vip};
-use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::{mode, server};
 use crate::component::*;
@@ -47,7 +47,7 @@ impl Component for Balancer {
         if cluster.database_members().is_empty() { vec![] } else { cluster.balancers() }
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let reads = mode::replication(at.cluster)
             .filter(|_| !binds(at.cluster, at.host, model::DATABASE_READ).is_empty())
             .map(|settings| {
@@ -80,7 +80,7 @@ impl Component for Balancer {
                         backend => model::DATABASE, group => credentials::AGENT_ACCOUNT,
                     },
                 ),
-                vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
+                vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
             ),
             Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
         ]

@@ -84,7 +84,7 @@ impl Monitoring for External {
         let plain = own.any(|report| report.flag(reading::ENCRYPTED) == Some(false));
         let server = mode::external(cluster).filter(|server| plain && server.tls.is_none());
         server
-            .map(|server| Note::new("preflight-external-plain").with("database", server.place()))
+            .map(|server| Note::new("preflight-external-plain").with("database", server.host_port()))
             .into_iter()
             .collect()
     }

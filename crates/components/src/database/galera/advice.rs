@@ -54,7 +54,7 @@ pub fn recovery(view: ClusterFacts<'_>, unreachable: &BTreeMap<HostName, Note>) 
         names(reached.iter().filter(|(host, p)| wanted(host, p)).map(|(host, _)| *host))
     };
     let is_unranked = |p: &GaleraPosition| can_bootstrap(p) && (p.uuid.is_none() || p.seqno.is_none());
-    let empty = select(&|host, p| !p.formed && !p.given_up && view.came_up(&host.name, UNIT));
+    let empty = select(&|host, p| !p.formed && !p.given_up && view.has_ever_started(&host.name, UNIT));
     let unranked = select(&|_, p| is_unranked(p));
     let running = select(&|_, p| p.running);
     let mut risks =

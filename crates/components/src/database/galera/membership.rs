@@ -10,7 +10,7 @@ use wire::facts::GaleraPosition;
 use wire::{Note, Resource, query};
 
 use super::group::{BOOTSTRAP_OPTION, FLAG, FORMER_TIMEOUT, settings_path};
-use crate::component::{COPY_LIMIT, ClusterFacts, MembershipPlan, Start};
+use crate::component::{COPY_TIMEOUT_S, ClusterFacts, MembershipPlan, Start};
 use crate::database::mode;
 use crate::database::server::UNIT;
 
@@ -92,7 +92,7 @@ pub fn start_timeout_s(view: ClusterFacts<'_>, host: &HostName, start: &Start) -
         _ => return None,
     };
     let serves = |h: &&Host| h.name != *host && position(view, &h.name).is_some_and(|p| p.primary);
-    Some(if follows || members(view).iter().any(serves) { COPY_LIMIT } else { FORM_TIMEOUT_S })
+    Some(if follows || members(view).iter().any(serves) { COPY_TIMEOUT_S } else { FORM_TIMEOUT_S })
 }
 
 pub(super) type ReachableMembers<'a> = [(&'a Host, &'a GaleraPosition)];
@@ -136,7 +136,7 @@ fn join(view: ClusterFacts<'_>, reached: &ReachableMembers<'_>) -> Starts {
 fn former_single_server(view: ClusterFacts<'_>, reached: &ReachableMembers<'_>) -> Option<HostName> {
     let mut with_data = reached.iter().filter(|(_, p)| !p.foreign_schemas.is_empty());
     let (host, _) = with_data.next()?;
-    (with_data.next().is_none() && view.came_up(&host.name, UNIT)).then(|| host.name.clone())
+    (with_data.next().is_none() && view.has_ever_started(&host.name, UNIT)).then(|| host.name.clone())
 }
 
 /// A new cluster: every member is seeded and all start together.
@@ -230,7 +230,7 @@ pub(super) fn bootstrap_member(view: ClusterFacts<'_>, reached: &ReachableMember
     let positions: Vec<_> = reached
         .iter()
         .map(|(host, p)| {
-            let known = view.came_up(&host.name, UNIT);
+            let known = view.has_ever_started(&host.name, UNIT);
             let (uuid, seqno) = (p.uuid.clone(), p.seqno);
             (host.name.clone(), Position { uuid, seqno, formed: p.formed, given_up: p.given_up, known })
         })

@@ -14,8 +14,8 @@ use minijinja::context;
 use model::{Charset, Cluster, Host, HostName, OWN_SCHEMA};
 use monitoring::MEMBER;
 use wire::query::{self, Query};
-use wire::reach::Choice;
-use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::reach::ElectionGroup;
+use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::server::{
     self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, server_ports, units,
@@ -77,9 +77,9 @@ impl Component for Galera {
             .collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(settings) = mode::galera(at.cluster) else { return vec![] };
-        let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
+        let restart = || vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let votes: Vec<_> = group::voters(at.cluster).iter().map(|h| h.address.to_string()).collect();
         let name = group::node_name(at.host.name.as_str(), self.hosts(at.cluster).iter().map(|h| h.name.as_str()));
         let mut resources = packages();
@@ -162,7 +162,7 @@ impl Preflight for Galera {
         vec![UNREPLICATED_TABLES.query().into(), FactQuery::InheritedOptions]
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         UNREPLICATED_TABLES.finding(at).into_iter().chain(server::inherited_options(at)).collect()
     }
 
@@ -238,14 +238,14 @@ impl Monitoring for Galera {
         monitoring::compare(&self.hosts(cluster), reports)
     }
 
-    fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
+    fn elections(&self, cluster: &Cluster) -> Vec<ElectionGroup> {
         // A proxy's host connects to both the agent and the server.
         writer_election(candidates(self.hosts(cluster), &[PORT, AGENT_PORT])).into_iter().collect()
     }
 }
 
 /// The GTID domains of the group and of this member's unreplicated writes. `None` without binary logs.
-fn binlogs(at: At<'_>) -> Option<minijinja::Value> {
+fn binlogs(at: HostFacts<'_>) -> Option<minijinja::Value> {
     const GROUP: u32 = 100;
     // Keep an existing domain ID, or adding and removing hosts would restart the other members.
     let text = at.fact(&settings_file()).and_then(Option::as_ref);

@@ -2,7 +2,7 @@
 
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
-use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect, query};
+use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger, query};
 
 use super::server::{self, MAX_CONNECTIONS};
 use super::{settings, time_zone};
@@ -41,7 +41,7 @@ impl Component for Mariadb {
             .collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let mut resources = vec![
             Resource::package("mariadb-server"),
             directory(server::CERTIFICATES, "root", "mysql", 0o755),
@@ -59,7 +59,7 @@ impl Component for Mariadb {
                     extra_port => model::REPLICATION_PORT, reserved => server::RESERVED_CONNECTIONS,
                 },
             ),
-            vec![Touch { unit: server::UNIT.to_owned(), effect: UnitEffect::Restart }],
+            vec![UnitTrigger { unit: server::UNIT.to_owned(), effect: UnitEffect::Restart }],
         ));
         resources.extend(settings::files(at));
         resources.extend(server::units());
@@ -89,7 +89,7 @@ impl Preflight for Mariadb {
         vec![FactQuery::InheritedOptions]
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         server::inherited_options(at).into_iter().collect()
     }
 

@@ -16,7 +16,7 @@ use super::{mode, server};
 use crate::component::*;
 use crate::shared::credentials::AGENT_ACCOUNT;
 use crate::shared::ids::{self, MAXSCALE as ID};
-use crate::shared::{directory, plain_file, probe, render, secret_resource, touch};
+use crate::shared::{directory, plain_file, probe, render, secret_resource, trigger};
 
 pub struct Maxscale;
 declare_component!(Maxscale, DESCRIPTOR, [FailureModel, Monitoring]);
@@ -96,7 +96,7 @@ impl Component for Maxscale {
         }
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(endpoint) = mode::maxscale_endpoint(at.cluster) else { return vec![] };
         let server = |member: MaxscaleMember| {
             context! { name => member.server, address => member.agent.ip().to_string(), priority => member.priority }
@@ -111,7 +111,7 @@ impl Component for Maxscale {
                 admin_host => ADMIN.ip().to_string(), admin_port => ADMIN.port(), session_file => SESSION_FILE,
             },
         );
-        let restart = || touch(UNIT, UnitEffect::Restart);
+        let restart = || trigger(UNIT, UnitEffect::Restart);
         vec![
             Resource::package("maxscale"),
             directory(DROP_IN_DIR, "root", "root", 0o755),

@@ -51,7 +51,7 @@ pub(crate) fn former_single_server(view: ClusterFacts<'_>) -> Option<HostName> {
     }
     let mut with_data = reached.iter().filter(|(_, facts)| foreign_schemas(facts).is_some());
     let (host, _) = with_data.next()?;
-    (with_data.next().is_none() && view.came_up(host, UNIT)).then(|| (*host).clone())
+    (with_data.next().is_none() && view.has_ever_started(host, UNIT)).then(|| (*host).clone())
 }
 
 /// Decides for every reached member how it starts.

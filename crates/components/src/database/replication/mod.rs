@@ -14,9 +14,9 @@ use failover::Settings;
 use minijinja::context;
 use model::{Cluster, Durability, Host, HostName, OnReplicaLoss, REPLICATION_PORT, Timing};
 use wire::database::replication::{RECORD_KEY, REPORT_KEYS, ROLE_FILE, Status};
-use wire::reach::Choice;
+use wire::reach::ElectionGroup;
 use wire::relocation::HostMove;
-use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 use super::server::{self, DATA, PORT, SOCKET_UNIT, UNIT};
 use super::tables::Tables;
@@ -85,10 +85,10 @@ impl Component for Replication {
             .collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(settings) = mode::replication(at.cluster) else { return vec![] };
         let file = |path: &str, content: String| {
-            plain_file(path, content, vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }])
+            plain_file(path, content, vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }])
         };
         let mut resources = vec![
             // Before the package, whose script would start the server.
@@ -151,7 +151,7 @@ impl Preflight for Replication {
         vec![MEMORY_TABLES.query().into(), FactQuery::InheritedOptions]
     }
 
-    fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
+    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         MEMORY_TABLES.finding(at).into_iter().chain(server::inherited_options(at)).collect()
     }
 
@@ -171,7 +171,7 @@ impl Membership for Replication {
     }
 
     fn start_timeout_s(&self, view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
-        (matches!(start, Start::Plain) && membership::has_known_primary(view)).then_some(COPY_LIMIT)
+        (matches!(start, Start::Plain) && membership::has_known_primary(view)).then_some(COPY_TIMEOUT_S)
     }
 
     fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
@@ -258,14 +258,14 @@ impl Monitoring for Replication {
         monitoring::compare(&self.hosts(cluster), reports)
     }
 
-    fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
+    fn elections(&self, cluster: &Cluster) -> Vec<ElectionGroup> {
         // A replica accepts readers on the client port, so peers can test whether it is reachable.
         server::writer_election(candidates(self.hosts(cluster), &[server::PORT, AGENT_PORT])).into_iter().collect()
     }
 }
 
 /// The agent's replication settings. `None` if the host is not a member.
-pub(crate) fn agent_settings(at: At<'_>) -> Option<agent_config::Replication> {
+pub(crate) fn agent_settings(at: HostFacts<'_>) -> Option<agent_config::Replication> {
     let chosen = mode::replication(at.cluster)?;
     let members = mode::replication_members(at.cluster);
     members.iter().find(|h| h.name == at.host.name)?;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, DatabaseMode, Durability, HostName, OnReplicaLoss};
 use wire::database::replication::{MemberState, ROLLED_BACK, RecordSummary, Status};
-use wire::maintenance::Maintained;
+use wire::maintenance::MaintenanceEntry;
 use wire::{Note, code};
 
 /// A replica that lags by less than this catches up while it wins the election.
@@ -18,7 +18,7 @@ pub struct Replicas<'a> {
     blocks: bool,
     durability: Durability,
     statuses: &'a BTreeMap<HostName, Status>,
-    maintained: &'a [Maintained],
+    maintained: &'a [MaintenanceEntry],
     lost_links: &'a [HostName],
 }
 
@@ -34,7 +34,7 @@ impl<'a> Replicas<'a> {
 
     /// Adds the hosts that are in maintenance or drained. Their agents hand the primary role on as soon as they get it.
     #[must_use]
-    pub fn with_maintenance(self, maintained: &'a [Maintained]) -> Self {
+    pub fn with_maintenance(self, maintained: &'a [MaintenanceEntry]) -> Self {
         Self { maintained, ..self }
     }
 
@@ -44,7 +44,7 @@ impl<'a> Replicas<'a> {
         Self { lost_links, ..self }
     }
 
-    fn maintenance_of(&self, host: &HostName) -> Option<&'a Maintained> {
+    fn maintenance_of(&self, host: &HostName) -> Option<&'a MaintenanceEntry> {
         self.maintained.iter().find(|entry| entry.host == host.0)
     }
 
@@ -214,7 +214,7 @@ impl<'a> Replicas<'a> {
     }
 
     /// Whether a refused switchover may succeed shortly, once the replicas have reconnected to a new primary.
-    pub fn settles(&self, refusal: &Note) -> bool {
+    pub fn is_transient_refusal(&self, refusal: &Note) -> bool {
         let named = |host: &HostName| refusal.args.get("host").is_none_or(|name| *name == host.0);
         let sound = |status: &Status| status.state == MemberState::Following && status.trouble.is_none();
         [code::DB_DOES_NOT_FOLLOW, code::DB_NO_SYNCHRONOUS].contains(&refusal.code.as_str())

@@ -218,7 +218,9 @@ fn the_primarys_own_record_counts() {
 #[test]
 fn a_switchover_waits_for_a_replica_that_turns_to_the_primary() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
-    let settles = |statuses: &_, to| replicas(statuses).settles(&replicas(statuses).switchover(Some(to)).unwrap_err());
+    let settles = |statuses: &_, to| {
+        replicas(statuses).is_transient_refusal(&replicas(statuses).switchover(Some(to)).unwrap_err())
+    };
     statuses.get_mut(&"c".into()).unwrap().server.source = None;
     assert!(settles(&statuses, "c") && !settles(&statuses, "a") && !settles(&statuses, "x"));
     statuses.get_mut(&"c".into()).unwrap().trouble = Some(Note::new("replication-apply-fails"));
@@ -258,7 +260,7 @@ fn the_synchronous_replica_succeeds_a_removed_primary_if_it_stays() {
 fn planned_switchovers_avoid_hosts_in_maintenance() {
     let statuses = statuses(&[A, B, C], &["b"]);
     for (quiet, ends) in [(true, "maintenance exit"), (false, "node undrain")] {
-        let maintained = [Maintained { host: "b".into(), since_ms: 0, by: String::new(), quiet }];
+        let maintained = [MaintenanceEntry { host: "b".into(), since_ms: 0, by: String::new(), quiet }];
         let replicas = replicas(&statuses).with_maintenance(&maintained);
         for to in [None, Some("b")] {
             assert_eq!(

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use model::Cluster;
 use pki::kubernetes::{
-    Holder, find_ca_by_key, issue, issue_member, issue_serving, new_authority, new_signing_key, public_half,
+    Subject, find_ca_by_key, issue, issue_member, issue_serving, new_authority, new_signing_key, public_key,
 };
 use pki::{Error, Intermediate};
 use secret::Secret;
@@ -44,7 +44,7 @@ impl Authorities {
             let issues = find_ca_by_key(all.get(&certificate)?.expose(), all.get(&key)?)?;
             all.insert(certificate, Secret::new(issues.certificate));
         }
-        let public = public_half(all.get(SIGNING[0])?)?;
+        let public = public_key(all.get(SIGNING[0])?)?;
         all.insert(SIGNING[1].to_owned(), Secret::new(public.clone()))?.expose().contains(&public).then_some(Self(all))
     }
 
@@ -138,7 +138,7 @@ pub fn authority(secrets: &ClusterSecrets, stem: &str) -> Option<Intermediate> {
 /// A client certificate for the API servers, and the CA that verifies them.
 pub fn client(
     secrets: &ClusterSecrets,
-    holder: Holder<'_>,
+    holder: Subject<'_>,
     now: OffsetDateTime,
 ) -> Result<(IssuedCertificate, String), Note> {
     let [ca, clients] = [CA, CLIENT_CA].map(|stem| authority(secrets, stem));
@@ -155,11 +155,11 @@ pub(super) fn issue_for(resource: &mut Resource, secrets: &ClusterSecrets, now: 
     match resource {
         Resource::Kubernetes(Work::Enrol { node, address, issued, serving, .. }) => {
             let user = format!("system:node:{node}");
-            let holder = Holder::client(&user, Some("system:nodes"));
+            let holder = Subject::client(&user, Some("system:nodes"));
             *issued = Some(client(secrets, holder, now)?.0);
             let ca = authority(secrets, CA).ok_or_else(|| Note::new("kubernetes-none"))?;
             let subjects: Vec<_> = address.iter().map(ToString::to_string).chain([node.clone()]).collect();
-            *serving = Some(issue_serving(&ca, Holder { subjects: &subjects, ..holder }, now).map_err(not_issued)?);
+            *serving = Some(issue_serving(&ca, Subject { subjects: &subjects, ..holder }, now).map_err(not_issued)?);
         }
         Resource::Certificate(Certificate { authority: Some(stem), common_name, subjects, issued, .. })
             if AUTHORITIES.contains(&stem.as_str()) =>

@@ -1,7 +1,7 @@
 //! Rotates the Kubernetes CAs that a removed host had access to, in the same three steps as the cluster's CA.
 
 use model::{Cluster, HostName};
-use pki::kubernetes::{find_ca_by_key, new_signing_key, public_half};
+use pki::kubernetes::{find_ca_by_key, new_signing_key, public_key};
 use pki::{Error, Intermediate};
 use secret::Secret;
 use time::OffsetDateTime;
@@ -20,7 +20,8 @@ fn next_key(stem: &str) -> String {
 pub fn known_to(cluster: &Cluster, hosts: &[HostName]) -> &'static [&'static str] {
     let among = |some: Vec<&model::Host>| some.iter().any(|host| hosts.contains(&host.name));
     // The grpc-proxy's key can read every token in etcd, as a control plane node can.
-    match (among(cluster.masters()) || among(placement::grpc_proxy_hosts(cluster)), among(cluster.nodes())) {
+    match (among(cluster.control_plane_nodes()) || among(placement::grpc_proxy_hosts(cluster)), among(cluster.nodes()))
+    {
         (true, _) => &AUTHORITIES,
         (false, true) => &[CLIENT_CA],
         (false, false) => &[],
@@ -28,15 +29,16 @@ pub fn known_to(cluster: &Cluster, hosts: &[HostName]) -> &'static [&'static str
 }
 
 /// The CAs that are being rotated, and therefore have two certificates.
-pub fn under_way(secrets: &ClusterSecrets) -> Vec<&'static str> {
-    let has_two = |stem: &&str| authority(secrets, stem).is_some_and(|it| pki::each(&it.certificate).count() > 1);
+pub fn in_rotation(secrets: &ClusterSecrets) -> Vec<&'static str> {
+    let has_two =
+        |stem: &&str| authority(secrets, stem).is_some_and(|it| pki::split_certificates(&it.certificate).count() > 1);
     AUTHORITIES.into_iter().filter(has_two).collect()
 }
 
 /// The CAs that a rotation includes if it starts or resumes now. `all`: the operator requested it, not a host removal.
 pub fn due(secrets: &ClusterSecrets, all: bool) -> Vec<&'static str> {
     if Phase::of(secrets) != Phase::Settled {
-        return under_way(secrets);
+        return in_rotation(secrets);
     }
     AUTHORITIES.into_iter().filter(|stem| all || secrets.exposed.contains(*stem)).collect()
 }
@@ -49,7 +51,7 @@ fn append(secrets: &mut ClusterSecrets, file: &str, text: &str) {
 /// The token signing key is rotated with the API servers' CA, in the same steps.
 fn advance_signing(secrets: &mut ClusterSecrets, phase: Phase) -> Result<(), Error> {
     let ([key, accepted], next) = (SIGNING.map(secret), next_key("sa"));
-    let Some(present) = secrets.passwords.get(&key).and_then(public_half) else { return Ok(()) };
+    let Some(present) = secrets.passwords.get(&key).and_then(public_key) else { return Ok(()) };
     match phase {
         Phase::Settled if secrets.exposed.contains(CA) => {
             let (key, public) = new_signing_key()?;
@@ -58,7 +60,7 @@ fn advance_signing(secrets: &mut ClusterSecrets, phase: Phase) -> Result<(), Err
         }
         Phase::Settled => {}
         Phase::Announced => {
-            let next = secrets.passwords.remove(&next).and_then(|key| Some((public_half(&key)?, key)));
+            let next = secrets.passwords.remove(&next).and_then(|key| Some((public_key(&key)?, key)));
             // A restore may have replaced the key meanwhile.
             let is_accepted =
                 |public: &str| secrets.passwords.get(&accepted).is_some_and(|it| it.expose().contains(public));
@@ -81,7 +83,7 @@ pub(crate) fn advance(
     advance_signing(secrets, phase)?;
     for stem in AUTHORITIES {
         let Some(Intermediate { certificate: accepted, key }) = authority(secrets, stem) else { continue };
-        let first = pki::first(&accepted).to_owned();
+        let first = pki::first_certificate(&accepted).to_owned();
         let (certificate, key) = match phase {
             Phase::Settled if secrets.exposed.remove(stem) => {
                 let next = new_ca(cluster, stem, now)?;

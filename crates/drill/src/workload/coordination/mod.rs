@@ -38,7 +38,7 @@ pub(super) fn clients(
             kind,
             member: member.cloned(),
             interval: micros(interval),
-            patience: micros(pace.etcd_timeout),
+            timeout: micros(pace.etcd_timeout),
         })
     };
     let mut writers = vec![Values::new(client("etcd-writer", Kind::Write, None, pace.put))];

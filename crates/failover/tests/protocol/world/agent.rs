@@ -78,7 +78,7 @@ impl World {
             self.enqueue(Step::Request { host, incarnation, sent, request: Request::Read, answered: true });
         }
         if look {
-            self.enqueue(Step::Probe { host, incarnation, asked: sent });
+            self.enqueue(Step::Probe { host, incarnation, as_of: sent });
         }
         self.receive(host, Event::Tick);
         self.enqueue_after(Step::Turn { host, incarnation }, again);
@@ -92,7 +92,7 @@ impl World {
         match &event {
             Event::EtcdFacts { .. } => agent.reading = false,
             Event::ServerFacts { .. } => agent.probing = false,
-            Event::Served { .. } => agent.task = None,
+            Event::TaskEnded { .. } => agent.task = None,
             _ => {}
         }
         self.receive(host, event);

@@ -1,6 +1,6 @@
 //! Fault injection and repair.
 
-use failover::Order;
+use failover::OperatorCommand;
 
 use super::{Delivery, Op, Step, World, ms};
 
@@ -65,7 +65,7 @@ pub enum Fault {
     StopAgent(usize),
     /// etcd returns without having restarted the lease, so that it may have expired.
     EtcdUpWithoutElection,
-    Order(usize, Order),
+    Order(usize, OperatorCommand),
     /// The host enters maintenance, and every agent is notified.
     Rest(usize),
 }
@@ -82,7 +82,7 @@ impl World {
                 self.end_process(host, entropy);
                 let incarnation = self.hosts[host].agent.incarnation;
                 for task in self.hosts[host].agent.interrupted() {
-                    let event = failover::Event::Served { task, ended: failover::Ended::Failed };
+                    let event = failover::Event::TaskEnded { task, ended: failover::TaskOutcome::Failed };
                     self.enqueue(Step::Deliver { host, incarnation, event: Box::new(event) });
                 }
             }

@@ -15,7 +15,7 @@ mod stream;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use failover::{Action, Ended, Event, Lease, Node, OnReplicaLoss, Order, Settings, Task, Timing};
+use failover::{Action, Event, Lease, Node, OnReplicaLoss, OperatorCommand, Settings, Task, TaskOutcome, Timing};
 
 use crate::mutants::Mutation;
 use agent::Agent;
@@ -79,7 +79,7 @@ pub enum Step {
     Probe {
         host: usize,
         incarnation: u32,
-        asked: Duration,
+        as_of: Duration,
     },
     Serve {
         host: usize,
@@ -314,7 +314,7 @@ impl World {
             Step::Request { host, incarnation, sent, request, answered } => {
                 self.request(host, incarnation, sent, request, answered, delivery);
             }
-            Step::Probe { host, incarnation, asked } => self.probe(host, incarnation, asked),
+            Step::Probe { host, incarnation, as_of } => self.probe(host, incarnation, as_of),
             Step::Serve { host, incarnation, task } => self.serve(host, incarnation, task, entropy, delivery),
             Step::Kill { host, incarnation } => self.kill(host, incarnation, entropy),
             Step::Admit { host, incarnation, hosts } => {
@@ -335,7 +335,7 @@ impl World {
                     let incarnation = h.agent.incarnation;
                     let task = h.agent.starting.take();
                     if let Some(task) = task {
-                        self.answer(host, incarnation, Event::Served { task, ended: Ended::Done });
+                        self.answer(host, incarnation, Event::TaskEnded { task, ended: TaskOutcome::Done });
                     }
                 }
             }
@@ -404,14 +404,14 @@ impl World {
         }
     }
 
-    fn probe(&mut self, host: usize, incarnation: u32, asked: Duration) {
+    fn probe(&mut self, host: usize, incarnation: u32, as_of: Duration) {
         let acknowledging = self.streams.iter().filter(|s| s.from == host && s.source_end && s.semi).count();
         let h = &self.hosts[host];
         let acknowledging = u32::try_from(acknowledging).unwrap_or(u32::MAX);
         let local = local(&h.disk, h.process.as_ref(), acknowledging, name);
-        let patience = if local.server == failover::Server::Silent { ms(300) } else { ms(0) };
+        let patience = if local.server == failover::Server::Unresponsive { ms(300) } else { ms(0) };
         self.enqueue_after(
-            Step::Deliver { host, incarnation, event: Box::new(Event::ServerFacts { local, asked }) },
+            Step::Deliver { host, incarnation, event: Box::new(Event::ServerFacts { local, as_of }) },
             patience,
         );
     }
@@ -436,7 +436,11 @@ impl World {
                     self.next_instance += 1;
                     let role = h.disk.replay(*role);
                     if !h.disk.recover(role) {
-                        return self.answer(host, incarnation, Event::Served { task, ended: Ended::RecoveryFailed });
+                        return self.answer(
+                            host,
+                            incarnation,
+                            Event::TaskEnded { task, ended: TaskOutcome::RecoveryFailed },
+                        );
                     }
                     h.processes += 1;
                     let mut process = Process::starting(instance);
@@ -501,8 +505,8 @@ impl World {
                 }
             }
         };
-        let ended = if done { Ended::Done } else { Ended::Failed };
-        self.answer(host, incarnation, Event::Served { task, ended });
+        let ended = if done { TaskOutcome::Done } else { TaskOutcome::Failed };
+        self.answer(host, incarnation, Event::TaskEnded { task, ended });
     }
 
     /// Resumes a frozen server, and runs the tasks that waited for it.
@@ -525,7 +529,7 @@ impl World {
         self.hosts[host].kills += u32::from(self.hosts[host].process.is_some());
         self.end_process(host, entropy);
         for task in self.hosts[host].agent.interrupted() {
-            self.answer(host, incarnation, Event::Served { task, ended: Ended::Failed });
+            self.answer(host, incarnation, Event::TaskEnded { task, ended: TaskOutcome::Failed });
         }
         self.answer(host, incarnation, Event::Killed);
     }
@@ -593,7 +597,7 @@ impl World {
     }
 
     /// Sends an operator's order to an agent.
-    pub fn order(&mut self, host: usize, order: Order) {
+    pub fn order(&mut self, host: usize, order: OperatorCommand) {
         let incarnation = self.hosts[host].agent.incarnation;
         self.answer(host, incarnation, Event::Ordered(order));
     }
@@ -601,7 +605,7 @@ impl World {
     pub fn rest(&mut self, host: usize) {
         for other in 0..self.hosts.len() {
             let incarnation = self.hosts[other].agent.incarnation;
-            self.answer(other, incarnation, Event::Resting([name(host)].into()));
+            self.answer(other, incarnation, Event::InMaintenance([name(host)].into()));
         }
     }
 
@@ -625,27 +629,27 @@ impl World {
     pub(crate) fn perform(&mut self, host: usize, incarnation: u32, action: Action) {
         let sent = self.now;
         let request = match action {
-            Action::Open { until } | Action::Read { until } => {
+            Action::OpenGate { until } | Action::OpenGateReadOnly { until } => {
                 self.hosts[host].open_until = Some(until);
                 return;
             }
-            Action::Shut => {
+            Action::CloseGate => {
                 self.hosts[host].open_until = None;
                 return;
             }
-            Action::Withdraw => return,
-            Action::Keep(lease) => {
+            Action::ReleaseVip => return,
+            Action::PersistLease(lease) => {
                 let h = &mut self.hosts[host];
                 (h.persisted_lease, h.last_lease) = (lease, lease.or(h.last_lease));
                 return;
             }
-            Action::Admit(hosts) => return self.enqueue(Step::Admit { host, incarnation, hosts }),
+            Action::AdmitReplicas(hosts) => return self.enqueue(Step::Admit { host, incarnation, hosts }),
             Action::Kill => return self.enqueue(Step::Kill { host, incarnation }),
-            Action::Serve(task) => {
+            Action::RunTask(task) => {
                 self.hosts[host].agent.task = Some(task.clone());
                 return self.enqueue(Step::Serve { host, incarnation, task });
             }
-            Action::AskPeers => return self.enqueue(Step::AskPeers { host, incarnation, sent }),
+            Action::RequestConfirmations => return self.enqueue(Step::AskPeers { host, incarnation, sent }),
             Action::Claim { record } => Request::Claim { record },
             Action::Renew => match self.hosts[host].persisted_lease {
                 Some(lease) => Request::Renew { epoch: lease.epoch },
@@ -653,16 +657,16 @@ impl World {
             },
             Action::Release { epoch } => Request::Release { epoch },
             Action::Depose { epoch, unchanged } => Request::Depose { epoch, unchanged },
-            Action::Amend(amendment) => {
+            Action::UpdateRecord(amendment) => {
                 self.note_force(host, &amendment);
                 Request::Amend(Box::new(amendment))
             }
-            Action::Tell { report, seen, record } => Request::Tell { report: Box::new(report), seen, record },
+            Action::PublishReport { report, seen, record } => Request::Tell { report: Box::new(report), seen, record },
         };
         self.enqueue(Step::Request { host, incarnation, sent, request, answered: true });
     }
 
-    fn note_force(&mut self, _host: usize, amendment: &failover::Amendment) {
+    fn note_force(&mut self, _host: usize, amendment: &failover::RecordUpdate) {
         if amendment.epoch.is_none() {
             self.ledger.forcing = true;
         }

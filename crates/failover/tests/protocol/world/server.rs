@@ -9,7 +9,7 @@
 
 use std::time::Duration;
 
-use failover::{BinaryLog, Gtid, LocalState, Position, Role, Server, Source, Task, Up};
+use failover::{BinaryLog, Gtid, LocalState, Position, Role, Server, ServerStatus, Source, Task};
 
 /// A transaction: its GTID, and a unique `id`. Two different transactions may share a GTID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -187,8 +187,8 @@ impl Disk {
 pub fn local(disk: &Disk, process: Option<&Process>, acknowledging: u32, name: impl Fn(usize) -> String) -> LocalState {
     let server = match process {
         None => Server::Stopped,
-        Some(p) if !p.works() => Server::Silent,
-        Some(p) => Server::Up(Box::new(Up {
+        Some(p) if !p.works() => Server::Unresponsive,
+        Some(p) => Server::Up(Box::new(ServerStatus {
             instance: p.instance.clone(),
             writable: p.writable,
             source: p.copy.as_ref().map(|c| Source {
@@ -274,7 +274,7 @@ pub fn execute(
                 outcome.answered = std::mem::take(&mut process.waiting);
             }
         }
-        Task::Dismiss => process.locked = false,
+        Task::CloseSessions => process.locked = false,
         Task::Detach => {
             process.copy = None;
             process.semi_replica = false;

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use failover::{Amendment, EtcdFacts, Event, Leader, Record, Report, Stored};
+use failover::{EtcdFacts, Event, Leader, Record, RecordUpdate, Report, WriteOutcome};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Store {
@@ -29,7 +29,7 @@ pub enum Request {
     Renew { epoch: u64 },
     Release { epoch: u64 },
     Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
-    Amend(Box<Amendment>),
+    Amend(Box<RecordUpdate>),
     Tell { report: Box<Report>, seen: u64, record: Option<u64> },
 }
 
@@ -82,16 +82,16 @@ impl Store {
                     record: self.record.clone(),
                     reports: self.reports.clone(),
                 },
-                asked: sent,
+                as_of: sent,
             },
             Request::Claim { record } => {
                 let stored = if self.leader.is_none() && self.record_revision() == *record {
                     self.revision += 1;
                     self.leader = Some(Leader { host: host.to_owned(), epoch: self.revision });
                     self.expires = now + ttl;
-                    Stored::Done(self.revision)
+                    WriteOutcome::Done(self.revision)
                 } else {
-                    Stored::Refused
+                    WriteOutcome::Refused
                 };
                 Event::Claimed { stored, sent }
             }
@@ -121,26 +121,26 @@ impl Store {
                 Event::Released
             }
             Request::Amend(amendment) => {
-                let Amendment { record, seen, epoch, unchanged } = &**amendment;
+                let RecordUpdate { record, expected_revision: seen, epoch, unchanged } = &**amendment;
                 let stands =
                     self.record_revision() == *seen && self.epoch() == *epoch && self.reports_unchanged(unchanged);
-                Event::Amended(if stands {
+                Event::RecordUpdated(if stands {
                     self.revision += 1;
                     self.record = Some((record.clone(), self.revision));
-                    Stored::Done(self.revision)
+                    WriteOutcome::Done(self.revision)
                 } else {
-                    Stored::Refused
+                    WriteOutcome::Refused
                 })
             }
-            Request::Tell { report, seen, record } => Event::Told(
+            Request::Tell { report, seen, record } => Event::ReportPublished(
                 if record.is_none_or(|r| r == self.record_revision())
                     && self.reports.get(host).map_or(0, |(_, revision)| *revision) == *seen
                 {
                     self.revision += 1;
                     self.reports.insert(host.to_owned(), ((**report).clone(), self.revision));
-                    Stored::Done(self.revision)
+                    WriteOutcome::Done(self.revision)
                 } else {
-                    Stored::Refused
+                    WriteOutcome::Refused
                 },
             ),
         }
@@ -150,11 +150,11 @@ impl Store {
     pub fn unknown(sent: Duration, request: &Request) -> Option<Event> {
         Some(match request {
             Request::Read => return None,
-            Request::Claim { .. } => Event::Claimed { stored: Stored::Unknown, sent },
+            Request::Claim { .. } => Event::Claimed { stored: WriteOutcome::Unknown, sent },
             Request::Renew { .. } => Event::NotRenewed { gone: false },
             Request::Release { .. } | Request::Depose { .. } => Event::Released,
-            Request::Amend(_) => Event::Amended(Stored::Unknown),
-            Request::Tell { .. } => Event::Told(Stored::Unknown),
+            Request::Amend(_) => Event::RecordUpdated(WriteOutcome::Unknown),
+            Request::Tell { .. } => Event::ReportPublished(WriteOutcome::Unknown),
         })
     }
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use net::sanitize_line;
 use net::web::retry::{Backoff, is_transient, retry_after};
-use net::web::{TlsFailure, explain, plain};
+use net::web::{TlsFailure, explain, redact_error};
 
 use super::Store;
 
@@ -79,12 +79,12 @@ fn may_recover(error: &io::Error) -> bool {
         Some(ErrorResponse { status, code, .. }) => {
             is_transient(*status) || *status == 200 || ["RequestTimeout", "OperationAborted"].contains(&code.as_str())
         }
-        None => TlsFailure::of(error).is_none(),
+        None => TlsFailure::from_io_error(error).is_none(),
     }
 }
 
 pub(super) fn text(mut response: Response) -> io::Result<String> {
-    response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string().map_err(plain)
+    response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string().map_err(redact_error)
 }
 
 /// An error response: its code and message, without resources and signatures.

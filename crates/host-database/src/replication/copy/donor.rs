@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use host_system::tls::{Trust, is_at};
+use host_system::tls::{Trust, is_peer_valid_for};
 use host_system::{Error, command};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -44,7 +44,7 @@ impl Drop for DonorGuard {
 }
 
 /// Serves one connection. Blocks until the clone has ended.
-pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> {
+pub fn serve_clone(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> {
     let failed = Error::file("sending a data copy to", "another host");
     let peer = stream.peer_addr().map_err(failed)?.ip().to_canonical();
     if !site.others().any(|a| a == peer) {
@@ -61,7 +61,7 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
         // Reading the request's first byte completes the TLS handshake, so the peer's certificate is known afterwards.
         let mut request = [0];
         tls.read_exact(&mut request)?;
-        if !is_at(&tls.conn, peer) {
+        if !is_peer_valid_for(&tls.conn, peer) {
             return Ok(Err(Error::Damaged(format!("{peer} requested a data copy with another host's certificate"))));
         }
         if request == [logs::LOGS_REQUEST] {

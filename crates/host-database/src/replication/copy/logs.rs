@@ -23,7 +23,7 @@ pub(super) const LOGS_REQUEST: u8 = 1;
 /// Selects the logs to send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Wanted {
+pub struct LogSelection {
     /// Omits the logs that ended before this Unix time.
     pub since_s: i64,
     /// Omits the logs up to and including the one with this start time and sequence number.
@@ -39,7 +39,7 @@ pub struct Log {
     pub to_s: i64,
 }
 
-impl Wanted {
+impl LogSelection {
     fn includes(&self, log: &Log) -> bool {
         log.to_s >= self.since_s && self.after.is_none_or(|after| (log.from_s, log.sequence) > after)
     }
@@ -47,7 +47,7 @@ impl Wanted {
 
 /// Serves a request for logs.
 pub(super) fn serve_logs(to: &mut (impl Read + Write)) -> io::Result<()> {
-    let wanted: Wanted = read_message(to)?;
+    let wanted: LogSelection = read_message(to)?;
     let logs = match closed_logs() {
         Ok(logs) => logs,
         Err(error) => return write_message(to, &Head::Refused(error.note().to_string())),
@@ -77,12 +77,12 @@ fn closed_logs() -> Result<Vec<(Log, PathBuf)>, Error> {
 pub fn fetch_logs(
     donor: &Donor,
     trust: &Trust,
-    wanted: Wanted,
+    wanted: LogSelection,
     mut keep: impl FnMut(Log, &mut dyn Read) -> Result<(), Error>,
 ) -> Result<(), Error> {
     let failed = |e: io::Error| failed("binary logs", donor, &e);
     let stream: TcpStream = connect(donor).map_err(failed)?;
-    let mut tls = StreamOwned::new(trust.receiver(donor.address.ip())?, stream);
+    let mut tls = StreamOwned::new(trust.client_connection(donor.address.ip())?, stream);
     tls.write_all(&[LOGS_REQUEST]).and_then(|()| write_message(&mut tls, &wanted)).map_err(failed)?;
     match read_message(&mut tls).map_err(failed)? {
         Head::Logs => {}
@@ -124,10 +124,10 @@ mod tests {
     #[test]
     fn only_what_is_missing_is_sent() {
         let log = |from_s: i64, sequence| Log { from_s, sequence, to_s: from_s + 100 };
-        let wanted = Wanted { since_s: 250, after: None };
+        let wanted = LogSelection { since_s: 250, after: None };
         assert_eq!([100, 150, 200].map(|from_s| wanted.includes(&log(from_s, 1))), [false, true, true]);
         // A reinstalled server numbers its logs from one again.
-        let wanted = Wanted { since_s: 0, after: Some((200, 7)) };
+        let wanted = LogSelection { since_s: 0, after: Some((200, 7)) };
         assert_eq!(
             [log(100, 6), log(200, 7), log(300, 8), log(400, 1)].map(|l| wanted.includes(&l)),
             [false, false, true, true]

@@ -15,8 +15,8 @@ use std::path::Path;
 use failover::Position;
 use host_system::Error;
 
-pub use donor::give;
-pub use logs::{Wanted, fetch_logs};
+pub use donor::serve_clone;
+pub use logs::{LogSelection, fetch_logs};
 pub use receive::receive;
 pub use swap::{repair, replace};
 

@@ -41,7 +41,7 @@ pub fn receive(donor: &Donor, trust: &Trust, data: &Path) -> Result<(PathBuf, Tc
 fn fetch(donor: &Donor, trust: &Trust, new: &Path, data: &Path) -> Result<TcpStream, Error> {
     let failed = |e: io::Error| failed("a copy", donor, &e);
     let stream = connect(donor).map_err(failed)?;
-    let mut tls = StreamOwned::new(trust.receiver(donor.address.ip())?, stream);
+    let mut tls = StreamOwned::new(trust.client_connection(donor.address.ip())?, stream);
     tls.write_all(&[0]).and_then(|()| tls.flush()).map_err(failed)?;
     let estimate = match read_message(&mut tls).map_err(failed)? {
         Head::Coming { bytes, estimate } => ensure_space(data, bytes).map(|()| estimate)?,
@@ -70,7 +70,7 @@ pub(super) fn failed(what: &str, donor: &Donor, error: &io::Error) -> Error {
 /// Fails if a clone of this size would fill the data disk, even after earlier replaced data is deleted.
 fn ensure_space(directory: &Path, bytes: u64) -> Result<(), Error> {
     let needed = bytes.saturating_add(bytes / 10).saturating_add(RESERVED_BYTES);
-    retention::free_space(directory, needed, || host_system::disk::room(directory))
+    retention::free_space(directory, needed, || host_system::disk::usage_of_mount(directory))
         .map_err(Error::file("deleting replaced data in", directory))?;
     let disk = rustix::fs::statvfs(directory)
         .map_err(|e| Error::file("checking the free space at", directory)(io::Error::from(e)))?;

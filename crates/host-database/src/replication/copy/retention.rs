@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use host_system::history::notice_repair;
+use host_system::history::record_repair;
 use wire::{Disk, Note};
 
 use super::{OLD, clone_size};
@@ -35,7 +35,7 @@ pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Dis
     let generations = entries(&old).0.into_iter().map(|(_, path)| path).chain(old.exists().then_some(old));
     for path in generations.take_while(|_| disk().is_some_and(is_short)) {
         fs::remove_dir_all(&path)?;
-        notice_repair(Some(COMPONENT), Note::new("history-replaced-data-deleted").with("path", path.display()));
+        record_repair(Some(COMPONENT), Note::new("history-replaced-data-deleted").with("path", path.display()));
     }
     Ok(())
 }

@@ -47,7 +47,7 @@ const BATCH_SIZE: usize = 300;
 const MAX_NAMED: usize = 5;
 
 fn key(path: &Path) -> String {
-    hash::of(path.as_os_str().as_bytes()).hex()[..32].to_owned()
+    hash::digest_bytes(path.as_os_str().as_bytes()).hex()[..32].to_owned()
 }
 
 fn version(path: &Path, digest: &Digest) -> String {

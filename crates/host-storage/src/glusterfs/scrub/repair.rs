@@ -52,7 +52,9 @@ impl MountedSet {
         if fs::metadata(&backup).is_ok_and(|backup| backup.len() == size) {
             return Ok(());
         }
-        if host_system::disk::room(&self.data).is_some_and(|disk| disk.free.saturating_sub(size) < disk.size / 50) {
+        if host_system::disk::usage_of_mount(&self.data)
+            .is_some_and(|disk| disk.free.saturating_sub(size) < disk.size / 50)
+        {
             return Err(ErrorKind::StorageFull.into());
         }
         fs::copy(&file, &backup).and_then(|_| File::open(&backup)?.sync_all())?;

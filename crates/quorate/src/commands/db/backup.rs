@@ -35,7 +35,7 @@ pub async fn run(args: &BackupArgs, texts: &Texts) -> Result<ExitCode, Failure> 
     let Listing { backups, binlogs, snapshots, .. } = ops::backup::list(&session, &file).await?;
     if args.json {
         let hole = |(from_s, to_s)| serde_json::json!({ "fromS": from_s, "toS": to_s });
-        let holes: Vec<_> = backup::holes(&backups).into_iter().map(hole).collect();
+        let holes: Vec<_> = backup::unrecoverable_periods(&backups).into_iter().map(hole).collect();
         render::json(
             &serde_json::json!({ "backups": backups, "binlogs": binlogs, "holes": holes, "snapshots": snapshots }),
         );

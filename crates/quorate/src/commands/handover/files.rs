@@ -14,7 +14,7 @@ use wire::Note;
 const WRITTEN: &str = ".written";
 
 fn line(name: &str, content: &[u8]) -> String {
-    format!("{}  {name}\n", net::hash::of(content).hex())
+    format!("{}  {name}\n", net::hash::digest_bytes(content).hex())
 }
 
 fn failed(path: &Path, error: impl Display) -> Failure {

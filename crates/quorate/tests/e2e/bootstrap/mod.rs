@@ -255,7 +255,7 @@ fn upgrades(demo: &Demo, first: &str) -> String {
 }
 
 fn damage_is_repaired(demo: &Demo, bundle: &str) {
-    let blob = format!("{DIRECTORY}/blobs/{}", hash::of(b"this is whole").place());
+    let blob = format!("{DIRECTORY}/blobs/{}", hash::digest_bytes(b"this is whole").blob_path());
     let flip = format!("printf T | dd of={blob} conv=notrunc status=none");
     demo.sh("node2", &flip);
     eventually("it has the other's", LIMIT, || demo.try_sh("node2", &format!("cat {blob}")).1 == "this is whole");
@@ -325,7 +325,7 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
     demo.run(&["bootstrap", "failback"]).expect(0);
 
     // Simulate a disk that became read-only after errors, so that the damaged blob cannot be repaired.
-    let blob = format!("{DIRECTORY}/blobs/{}", hash::of(b"this is fourth").place());
+    let blob = format!("{DIRECTORY}/blobs/{}", hash::digest_bytes(b"this is fourth").blob_path());
     demo.sh("node1", &format!("echo this is fifth > /run/bad; mount --bind /run/bad {blob}"));
     eventually("the standby serves it", LIMIT, || {
         demo.text_at(&demo.address("node1")) == "503 " && demo.text_at(NAME) == "200 this is fourth"

@@ -73,7 +73,7 @@ impl Demo {
     /// Uploads an image with a layer of `mib` MiB as `team/own:TAG`. Returns skopeo's exit code and output.
     fn upload(&self, tag: &str, mib: usize) -> (i32, String) {
         let place = self.directory().join(format!("own-{tag}"));
-        crate::wares::image(&place, &noise(hash::of(tag.as_bytes()).hex().as_bytes()[0].into(), mib << 20));
+        crate::wares::image(&place, &noise(hash::digest_bytes(tag.as_bytes()).hex().as_bytes()[0].into(), mib << 20));
         let tar = Command::new("tar").args(["-c", "."]).current_dir(place).output().unwrap().stdout;
         let copy =
             format!("cd $(mktemp -d) && tar -x && skopeo copy -q --all oci:.:1 docker://{NAME}/team/own:{tag} 2>&1");
@@ -328,13 +328,14 @@ impl Demo {
 
     fn push_until(&self, stage: Stage, bundle: &str, big: &[u8]) -> Child {
         let first = match stage {
-            Stage::Sending => format!("{DIRECTORY}/incoming/{}", hash::of(big).hex()),
+            Stage::Sending => format!("{DIRECTORY}/incoming/{}", hash::digest_bytes(big).hex()),
             _ => DIRECTORY.to_owned(),
         };
         self.hold_lock("node2", &first);
         let push = self.spawn(&["bootstrap", "push", bundle]);
         self.await_lock_waiter("node2", &first);
-        let came = format!("test -e {DIRECTORY}/blobs/{} && ! ls {DIRECTORY}/incoming/*", hash::of(big).place());
+        let came =
+            format!("test -e {DIRECTORY}/blobs/{} && ! ls {DIRECTORY}/incoming/*", hash::digest_bytes(big).blob_path());
         eventually("the primary has all", LIMIT, || self.try_sh("node1", &came).0 == 0);
         if stage >= Stage::Staging {
             let staged = format!(

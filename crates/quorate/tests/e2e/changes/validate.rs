@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
-use components::{At, validators};
+use components::{HostFacts, validators};
 use serde_json::Value;
 use wire::{Reply, Request, Resource};
 
@@ -126,7 +126,7 @@ fn each_engine_accepts_its_rendered_files_and_rejects_damaged_ones() {
     let (before, mut rejecting, mut wrong) = (etc(), BTreeSet::new(), Vec::new());
     for file in clusters.iter().flat_map(self_contained_files) {
         let Resource::File { path, content, .. } = &file else { continue };
-        let Some(validator) = validators::of_file(path) else { continue };
+        let Some(validator) = validators::for_file(path) else { continue };
         let damage = if path.ends_with("keepalived.conf") { "nonsense 1" } else { "[nonsense" };
         let damaged = components::plain_file(path.to_str().unwrap(), format!("{content}\n{damage}\n"), vec![]);
         match [file.clone(), damaged].map(|file| operator.ask(Request::Validate { steps: vec![vec![file]] })) {
@@ -158,7 +158,9 @@ fn self_contained_files(cluster: &model::Cluster) -> Vec<Resource> {
     for host in &cluster.hosts {
         let interfaces = vec![wire::Interface { name: "host0".to_owned(), addresses: vec![(host.address, 24)] }];
         let facts = wire::Facts { interfaces, ..wire::Facts::default() };
-        files.extend(components::on(cluster, host).flat_map(|it| it.desired(At { cluster, host, facts: &facts })));
+        files.extend(
+            components::on(cluster, host).flat_map(|it| it.desired(HostFacts { cluster, host, facts: &facts })),
+        );
     }
     let omitted = ["/etc/systemd/", "bootstrap/nginx.conf", "kubernetes/haproxy.cfg"];
     let wanted = |key: &str| key.ends_with("quorate-time.service") || !omitted.iter().any(|part| key.contains(part));

@@ -38,7 +38,7 @@ pub struct Operator {
 impl Operator {
     pub fn new(lab: &Lab, host: &str) -> Self {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
-        let keys = runtime.block_on(ssh::Keys::new(None)).named(&lab.key_file(), &mut |_, _| Ok(None)).unwrap();
+        let keys = runtime.block_on(ssh::Keys::new(None)).load_file(&lab.key_file(), &mut |_, _| Ok(None)).unwrap();
         let target = Target {
             host: host.to_owned(),
             address: lab.host(host).unwrap().address.into(),

@@ -1,6 +1,6 @@
 //! Views and stored programs that compare text give MySQL 8's results on MariaDB, without hosts.
 
-use host_import::{answer_for, serve};
+use host_import::{handle_request_for, serve};
 use mysql::prelude::Queryable;
 use wire::database::import::Severity::Warning;
 use wire::database::import::{Check, ImportReply, ImportRequest, Options, Origin, Phase};
@@ -65,7 +65,7 @@ fn text_stays_comparable_for_every_client() {
     let clients = ["utf8mb4", "utf8mb4 COLLATE utf8mb4_unicode_ci", "utf8mb4 COLLATE utf8mb4_uca1400_nopad_ai_ci"];
 
     let (login, target) = (source.as_source("mover", "secret"), server.as_target());
-    let ask = |request| answer_for(&server.as_target(), request, &|| false).unwrap();
+    let ask = |request| handle_request_for(&server.as_target(), request, &|| false).unwrap();
     let options = Options { once: true, skip_accounts: true, ..Options::default() };
     let check = || match ask(ImportRequest::Check { origin: Origin::Server(login.clone()), options: options.clone() }) {
         ImportReply::Checked(check) => check,

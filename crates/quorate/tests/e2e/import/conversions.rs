@@ -1,6 +1,6 @@
 //! The check and the conversions of an import between two real servers, without hosts.
 
-use host_import::{answer_for, serve};
+use host_import::{handle_request_for, serve};
 use mysql::prelude::Queryable;
 use mysql::{Conn, OptsBuilder};
 use wire::database::import::Severity::{Conversion, Error, Warning};
@@ -63,7 +63,7 @@ impl Servers {
     }
 
     fn ask(&self, request: ImportRequest) -> Result<ImportReply, wire::Note> {
-        answer_for(&self.server.as_target(), request, &|| false).map_err(|error| error.note())
+        handle_request_for(&self.server.as_target(), request, &|| false).map_err(|error| error.note())
     }
 
     fn check(&self, user: &str, replace: bool) -> Result<Check, wire::Note> {
@@ -73,7 +73,7 @@ impl Servers {
     fn check_into(&self, target: &SqlServer, user: &str, replace: bool) -> Result<Check, wire::Note> {
         let options = Options { schemas: vec!["shop".to_owned()], replace, ..Options::default() };
         let request = ImportRequest::Check { origin: Origin::Server(self.source.as_source(user, PASSWORD)), options };
-        match answer_for(&target.as_target(), request, &|| false).map_err(|error| error.note())? {
+        match handle_request_for(&target.as_target(), request, &|| false).map_err(|error| error.note())? {
             ImportReply::Checked(check) => Ok(*check),
             other => panic!("{other:?}"),
         }

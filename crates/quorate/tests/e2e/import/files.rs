@@ -1,7 +1,7 @@
 //! Exports and installation scripts, loaded into a real server without hosts.
 
 use ::import::dump::{self, Selection};
-use host_import::{answer_for, serve};
+use host_import::{handle_request_for, serve};
 use mysql::prelude::Queryable;
 use wire::database::import::{DumpRequest, ImportReply, ImportRequest, Options, Order, Origin, Phase};
 
@@ -32,7 +32,7 @@ CREATE FUNCTION id_of(wanted varchar(40)) RETURNS int READS SQL DATA RETURN (SEL
 pub fn load(server: &SqlServer, schema: &str, file: &[u8]) -> Result<String, String> {
     let (selection, mut batches) = (Selection { default_schema: Some(schema.into()), ..Selection::default() }, vec![]);
     let summary = dump::read(&mut dump::decompress(file).unwrap(), &selection, &mut |it| batches.push(it)).unwrap();
-    let ask = |request| answer_for(&server.as_target(), request, &|| false);
+    let ask = |request| handle_request_for(&server.as_target(), request, &|| false);
     let origin = Origin::Dump { name: "shop.sql".into(), catalog: Box::new(summary.catalog) };
     let begun = ask(ImportRequest::Begin { origin, options: Options::default() }).unwrap();
     let ImportReply::Status { status: Some(status), .. } = begun else { panic!("{begun:?}") };
@@ -54,10 +54,10 @@ pub fn publish(server: &SqlServer, id: String) {
 
 fn finish(server: &SqlServer, id: String, order: Order, phase: Phase) {
     let target = server.as_target();
-    answer_for(&target, ImportRequest::Order { id: id.clone(), order }, &|| false).unwrap();
+    handle_request_for(&target, ImportRequest::Order { id: id.clone(), order }, &|| false).unwrap();
     std::thread::spawn(move || serve(&target, &id, None));
     eventually("the import ends", LIMIT, || {
-        let reply = answer_for(&server.as_target(), ImportRequest::Status, &|| false).unwrap();
+        let reply = handle_request_for(&server.as_target(), ImportRequest::Status, &|| false).unwrap();
         let ImportReply::Status { status: Some(status), .. } = reply else { panic!("{reply:?}") };
         assert_eq!(status.error, None);
         status.phase == phase

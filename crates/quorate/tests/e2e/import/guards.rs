@@ -1,6 +1,6 @@
 //! A cutover is cancelled while the source could still change, between two real servers without hosts.
 
-use host_import::{answer_for, serve};
+use host_import::{handle_request_for, serve};
 use mysql::prelude::Queryable;
 use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
 
@@ -54,7 +54,7 @@ impl Import {
     }
 
     fn ask(&self, request: ImportRequest) -> Status {
-        match answer_for(&self.target.as_target(), request, &|| false).unwrap() {
+        match handle_request_for(&self.target.as_target(), request, &|| false).unwrap() {
             ImportReply::Status { status: Some(status), .. } => *status,
             other => panic!("{other:?}"),
         }

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::{Duration, Instant};
 
-use host_import::answer_for;
+use host_import::handle_request_for;
 use mysql::prelude::Queryable;
 use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase, Status};
 
@@ -137,7 +137,9 @@ fn a_managed_source_is_followed_and_cut_over_once_its_writes_have_stopped() {
         origin: Origin::Server(source.as_source("mover", "secret")),
         options: Options::default(),
     };
-    let Ok(ImportReply::Checked(check)) = answer_for(&import.target.as_target(), request, &|| false) else { panic!() };
+    let Ok(ImportReply::Checked(check)) = handle_request_for(&import.target.as_target(), request, &|| false) else {
+        panic!()
+    };
     assert!(check.follows && check.schemas == ["shop"], "{check:?}");
     for code in ["import-check-log-retention-rds", "import-check-cannot-stop-writes"] {
         assert!(check.findings.iter().any(|finding| finding.note.code == code), "{code}: {check:?}");

@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::net::Ipv4Addr;
 
-use host_import::{answer_for, serve};
+use host_import::{handle_request_for, serve};
 use wire::database::import::{ImportReply, ImportRequest, Options, Order, Origin, Phase};
 
 use super::LIMIT;
@@ -34,7 +34,7 @@ fn a_followed_import_keeps_its_meaning() {
         let [source, server] = [engine, Engine::MariaDb].map(|engine| start_server(engine, Ipv4Addr::LOCALHOST, zone));
         let mut generator = Generator::new(zone);
         generator.create(&source);
-        let ask = |request| match answer_for(&server.as_target(), request, &|| false).unwrap() {
+        let ask = |request| match handle_request_for(&server.as_target(), request, &|| false).unwrap() {
             ImportReply::Status { status: Some(status), .. } => *status,
             other => panic!("{other:?}"),
         };

@@ -1,7 +1,7 @@
 //! The copy and the comparison of rows between two real servers, without hosts. The sources have no binary log, so only the
 //! checksums can find a change.
 
-use host_import::{Target, answer_for, serve};
+use host_import::{Target, handle_request_for, serve};
 use mysql::Row;
 use mysql::prelude::Queryable;
 use wire::Note;
@@ -47,7 +47,7 @@ impl Import {
     }
 
     fn ask(&self, request: ImportRequest) -> Status {
-        match answer_for(&self.target, request, &|| false).unwrap() {
+        match handle_request_for(&self.target, request, &|| false).unwrap() {
             ImportReply::Status { status: Some(status), .. } => *status,
             other => panic!("{other:?}"),
         }
@@ -78,7 +78,8 @@ impl Import {
             if !status.has_order && (status.has_failed || status.phase == Phase::Following) {
                 let order = if status.has_failed { Order::Retry } else { Order::Cutover { verify_all: false } };
                 // The worker may have changed the phase meanwhile.
-                let _ = answer_for(&self.target, ImportRequest::Order { id: self.id.clone(), order }, &|| false);
+                let _ =
+                    handle_request_for(&self.target, ImportRequest::Order { id: self.id.clone(), order }, &|| false);
             }
             false
         });

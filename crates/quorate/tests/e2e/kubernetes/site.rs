@@ -206,7 +206,7 @@ impl Demo {
         move || {
             Api::new(address, &ca, &identity, Duration::from_secs(2))
                 .unwrap()
-                .write("written", &host_system::clock::now_ms().to_string())
+                .write_config_map("written", &host_system::clock::now_ms().to_string())
         }
     }
 

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use components::Capability;
-use drill::{Expected, InjectionMethod, Prediction, Strike, Trial};
+use drill::{Expected, HostFault, InjectionMethod, Prediction, Trial};
 use wire::Fault;
 use wire::fault::{Cut, Direction};
 
@@ -47,8 +47,8 @@ impl Demo {
     fn cut_from(&self, what: &str, host: &str, from: Vec<IpAddr>, serves: bool) {
         let cluster = self.cluster();
         let cut = Cut { from, direction: Direction::Both, except_ssh_of: None };
-        let strikes = vec![Strike { host: host.into(), how: InjectionMethod::Fault(Fault::Cut(cut)) }];
-        let trial = Trial { name: format!("{host} from {what}"), strikes, losses: vec![], partition: None };
+        let strikes = vec![HostFault { host: host.into(), how: InjectionMethod::Fault(Fault::Cut(cut)) }];
+        let trial = Trial { name: format!("{host} from {what}"), faults: strikes, losses: vec![], partition: None };
         let mut prediction = Prediction::new(&cluster, &components::capabilities(&cluster), trial);
         for promise in prediction.capabilities.iter_mut().filter(|p| p.capability == Capability::Database) {
             promise.expected = if serves { Expected::Serves } else { Expected::Lost };

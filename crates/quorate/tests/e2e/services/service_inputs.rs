@@ -50,7 +50,8 @@ fn a_directory_is_uploaded_updated_rolled_back_and_not_needed_afterwards() {
     write("docs/old/page", b"{{ not a variable }}");
     demo.apply().expect(0);
     demo.assert_plan_is_empty();
-    let has_blob = |host| demo.sh(host, "sha256sum '/opt/web/data/a blob'").starts_with(net::hash::of(&blob).hex());
+    let has_blob =
+        |host| demo.sh(host, "sha256sum '/opt/web/data/a blob'").starts_with(net::hash::digest_bytes(&blob).hex());
     assert!(has_blob("node1") && has_blob("node2"));
     assert_eq!(demo.sh("node2", "stat -c %a /opt/web/run /opt/web/server.py"), "755\n644\n");
     assert!(!demo.sh("node1", "cat /var/lib/quorate/state.json").contains("plugins"));

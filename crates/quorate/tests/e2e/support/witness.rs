@@ -61,7 +61,7 @@ impl Witness {
                 kind: Kind::WriteAnew,
                 member,
                 interval: INTERVAL.as_micros().try_into().unwrap(),
-                patience: TIMEOUT.as_micros().try_into().unwrap(),
+                timeout: TIMEOUT.as_micros().try_into().unwrap(),
             });
             let (stop, begun, password) = (Arc::clone(&witness.stop), witness.begun, password.clone());
             witness.threads.push(std::thread::spawn(move || write(number, &address, &password, begun, &stop)));

@@ -2,12 +2,12 @@
 
 use components::installed::Package;
 use components::{
-    AlertRule, At, Caller, Capability, Component, Descriptor, FailureModel, HealthCheck, Messages, Metric, Monitoring,
-    Order, Port, Rollout, Rule, plain_file, render, unit_failures,
+    AlertRule, Caller, Capability, Component, Descriptor, FailureModel, HealthCheck, HostFacts, Messages, Metric,
+    Monitoring, Order, Port, Rollout, Rule, plain_file, render, unit_failures,
 };
 use minijinja::context;
 use model::{Cluster, Host, Role};
-use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{Fault, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
 
 pub struct Cache;
 components::declare_component!(Cache, DESCRIPTOR, [FailureModel, Monitoring]);
@@ -38,10 +38,10 @@ impl Component for Cache {
         cluster.hosts.iter().filter(|h| h.roles.contains(&Role::Gateway)).collect()
     }
 
-    fn desired(&self, at: At<'_>) -> Vec<Resource> {
+    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let content =
             render(include_str!("redis.conf.j2"), context! { address => at.host.address.to_string(), port => PORT });
-        let restart = Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart };
+        let restart = UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart };
         vec![
             Resource::package("redis-server"),
             plain_file("/etc/redis/redis.conf", content, vec![restart]),

@@ -19,7 +19,7 @@ use crate::connection::{call, fleet};
 /// # Errors
 /// If it has packages or Kubernetes binaries, but none for a reachable host that would fetch them.
 pub async fn check_architectures(cluster: &Cluster, fleet: &Fleet, bundle: &Bundle) -> Result<Option<Note>, Note> {
-    let facts = fleet::successes(fleet::ask(&fleet.links, QUERY_TIMEOUT, |_| Some(call::facts(vec![]))).await);
+    let facts = fleet::successes(fleet::call_each(&fleet.links, QUERY_TIMEOUT, |_| Some(call::facts(vec![]))).await);
     let gaps = architecture_gaps(cluster, &bundle.catalogue, &bundle.platforms, &architectures(&facts));
     gaps.binaries.or(gaps.packages).map_or(Ok(gaps.images), Err)
 }
@@ -31,8 +31,9 @@ pub(crate) async fn served_gaps(
     facts: &BTreeMap<HostName, Facts>,
     new_hosts: &[HostName],
 ) -> ArchitectureGaps {
-    let pair: Vec<_> = cluster.pair().into_iter().map(|host| host.name.clone()).collect();
-    let states = fleet::ask(&fleet.links, QUERY_TIMEOUT, |host| pair.contains(host).then(call::registry_state)).await;
+    let pair: Vec<_> = cluster.bootstrap_hosts().into_iter().map(|host| host.name.clone()).collect();
+    let states =
+        fleet::call_each(&fleet.links, QUERY_TIMEOUT, |host| pair.contains(host).then(call::registry_state)).await;
     let served = states.into_values().filter_map(|state| state.ok()?.generation).max_by_key(Generation::rank);
     let Some(served) = served else { return ArchitectureGaps::default() };
     let catalogue = catalogue_of(cluster, fleet, &served).await.unwrap_or_default();

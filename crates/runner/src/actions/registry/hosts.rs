@@ -16,7 +16,7 @@ pub(super) const QUERY_TIMEOUT: Duration = Duration::from_secs(20);
 /// For work that grows with the size of the content. A lost host is detected through its connection instead.
 pub(super) const BULK_TIMEOUT: Duration = Duration::from_secs(86_400);
 
-pub(super) async fn ask<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {
+pub(super) async fn request<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error> {
     link.call(call, limit).await.map_err(|note| Error::AtHost { host: link.host.clone(), note })
 }
 
@@ -25,7 +25,7 @@ pub(super) async fn ask<R>(link: &Link, call: Call<R>, limit: Duration) -> Resul
 /// # Errors
 /// If the cluster has no bootstrap pair.
 pub fn pair(cluster: &Cluster) -> Result<Vec<&Host>, Note> {
-    Some(cluster.pair()).filter(|pair| !pair.is_empty()).ok_or_else(|| Note::new("bootstrap-none"))
+    Some(cluster.bootstrap_hosts()).filter(|pair| !pair.is_empty()).ok_or_else(|| Note::new("bootstrap-none"))
 }
 
 /// The host of the pair with this name.
@@ -40,7 +40,7 @@ pub fn member<'c>(cluster: &'c Cluster, name: &str) -> Result<&'c Host, Note> {
 }
 
 /// Why a host is not connected.
-pub(super) fn absent(fleet: &Fleet, host: &Host) -> Note {
+pub(super) fn absence_reason(fleet: &Fleet, host: &Host) -> Note {
     let why = fleet.absent.get(&host.name).map(|note| note.inner("error").unwrap_or_else(|| note.clone()));
     why.unwrap_or_else(|| Note::new("ssh-closed"))
 }
@@ -52,12 +52,12 @@ pub(super) fn absent(fleet: &Fleet, host: &Host) -> Note {
 pub async fn uploads(cluster: &Cluster, fleet: &Fleet) -> Result<Uploads, Error> {
     let (mut all, mut why) = (None::<Uploads>, Error::from(Note::new("bootstrap-nowhere")));
     for host in pair(cluster)? {
-        let not_connected = || Error::AtHost { host: host.name.clone(), note: absent(fleet, host) };
+        let not_connected = || Error::AtHost { host: host.name.clone(), note: absence_reason(fleet, host) };
         match fleet.links.get(&host.name) {
-            Some(link) => match ask(link, call::registry_uploads(), BULK_TIMEOUT).await {
+            Some(link) => match request(link, call::registry_uploads(), BULK_TIMEOUT).await {
                 Ok(theirs) => {
                     let all = all.get_or_insert_default();
-                    all.0.extend(all.news(&theirs).0);
+                    all.0.extend(all.newer_in(&theirs).0);
                 }
                 Err(error) => why = error,
             },

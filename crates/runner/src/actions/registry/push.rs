@@ -10,7 +10,7 @@ use wire::registry::{Catalogue, Content, Digest, Generation, abbreviated_list};
 use wire::{Note, code};
 
 use super::decide::{self, PushRequest};
-use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absent, ask, member, pair, uploads};
+use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absence_reason, member, pair, request, uploads};
 use super::survey::{Member, Survey, survey, survey_until};
 use super::switch;
 use crate::connection::call::{self, RegistryState};
@@ -30,7 +30,7 @@ pub struct Prepared<'b> {
     pub is_new: bool,
     pub difference: Difference,
     /// Tags of uploaded images that will resolve to the bundle's images instead.
-    pub hides: Vec<String>,
+    pub shadowed_tags: Vec<String>,
     /// Hosts that the new generation returns to service although they lack uploads.
     pub without_uploads: Vec<String>,
     bundle: Option<&'b Bundle>,
@@ -42,9 +42,13 @@ pub struct Prepared<'b> {
 #[derive(Clone, Copy, Debug, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Step<'a> {
-    Lacks { host: &'a str, bytes: u64 },
+    Lacks {
+        host: &'a str,
+        bytes: u64,
+    },
     Sent(u64),
-    Flipped,
+    #[serde(rename = "flipped")]
+    Activated,
 }
 
 /// Plans a push or a rollback. `only` restricts it to one host of the pair.
@@ -67,17 +71,17 @@ pub async fn prepare<'b>(
             Note::new("bootstrap-away")
                 .with("host", &host.name)
                 .with("other", other)
-                .with_note("why", &absent(fleet, host))
+                .with_note("why", &absence_reason(fleet, host))
         };
         fleet.links.get(&host.name).cloned().ok_or_else(not_connected)
     };
     let links = hosts.iter().map(link).collect::<Result<Vec<_>, _>>()?;
     let (mut served, mut newest) = (None::<Generation>, 0);
     let mut without_uploads = Vec::new();
-    for (host, answer) in fleet::ask(&fleet.links, QUERY_TIMEOUT, |_| Some(call::registry_state())).await {
+    for (host, answer) in fleet::call_each(&fleet.links, QUERY_TIMEOUT, |_| Some(call::registry_state())).await {
         match answer {
             Ok(RegistryState { generation, newest: known, misses_uploads, .. }) => {
-                let held = generation.filter(|_| cluster.pair().iter().any(|member| member.name == host));
+                let held = generation.filter(|_| cluster.bootstrap_hosts().iter().any(|member| member.name == host));
                 served = served.into_iter().chain(held).max_by_key(Generation::rank);
                 newest = newest.max(known);
                 if misses_uploads && links.iter().any(|link| link.host == host) {
@@ -114,7 +118,7 @@ pub async fn prepare<'b>(
     let other = |name: &String, digest| catalogue.images.get(name).is_some_and(|image| image.manifest != digest);
     let hidden = uploads.live().filter(|(name, is)| other(name, is.image.manifest.clone()));
     let hides = hidden.map(|(name, _)| name.clone()).collect();
-    Ok(Prepared { generation, is_new, difference, hides, without_uploads, bundle, catalogue, links })
+    Ok(Prepared { generation, is_new, difference, shadowed_tags: hides, without_uploads, bundle, catalogue, links })
 }
 
 fn is_switched(cluster: &Cluster) -> bool {
@@ -139,9 +143,9 @@ async fn require_failback(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> 
 }
 
 pub(super) async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &Generation) -> Option<Catalogue> {
-    for link in cluster.pair().iter().filter_map(|host| fleet.links.get(&host.name)) {
+    for link in cluster.bootstrap_hosts().iter().filter_map(|host| fleet.links.get(&host.name)) {
         if let Ok(catalogue) =
-            ask(link, call::registry_catalogue(generation.content.catalogue.clone()), QUERY_TIMEOUT).await
+            request(link, call::registry_catalogue(generation.content.catalogue.clone()), QUERY_TIMEOUT).await
         {
             return Some(catalogue);
         }
@@ -152,8 +156,8 @@ pub(super) async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &
 /// Executes the push, and then probes the pair from every host (DCE-13, DCE-14).
 ///
 /// # Errors
-/// If the push fails. The previous generation is still served, unless [`Step::Flipped`] was reported.
-pub async fn carry_out(
+/// If the push fails. The previous generation is still served, unless [`Step::Activated`] was reported.
+pub async fn execute(
     cluster: &Cluster,
     fleet: &Fleet,
     push: &Prepared<'_>,
@@ -164,13 +168,13 @@ pub async fn carry_out(
     let mut blobs = push.catalogue.sizes.clone();
     blobs.insert(generation.content.catalogue.clone(), generation.content.catalogue_size);
     let lacking =
-        try_join_all(links.iter().map(|link| ask(link, call::registry_lacks(blobs.clone()), BULK_TIMEOUT))).await?;
+        try_join_all(links.iter().map(|link| request(link, call::registry_lacks(blobs.clone()), BULK_TIMEOUT))).await?;
     let source = Source { bundle: push.bundle, catalogue: push.bundle.map(|bundle| bundle.content().1), generation };
     // Blobs that the bundle omits must exist on one of the hosts, possibly a reachable one that is not pushed to.
     let nowhere = blobs.keys().filter(|digest| !source.has(digest) && lacking.iter().all(|of| of.contains_key(digest)));
     let nowhere = push.catalogue.needing(&nowhere.cloned().collect());
     if !nowhere.is_empty()
-        && cluster.pair().iter().filter(|host| fleet.links.contains_key(&host.name)).count() == links.len()
+        && cluster.bootstrap_hosts().iter().filter(|host| fleet.links.contains_key(&host.name)).count() == links.len()
     {
         return Err(Note::new("bootstrap-left-out").with("names", abbreviated_list(&nowhere)).into());
     }
@@ -184,18 +188,19 @@ pub async fn carry_out(
     }
     try_join_all(transfers).await?;
     let borrowing = links.iter().zip(&lacking).filter(|(_, lacking)| lacking.keys().any(|digest| !source.has(digest)));
-    try_join_all(borrowing.map(|(link, _)| ask(link, call::registry_borrow(blobs.clone()), BULK_TIMEOUT))).await?;
-    try_join_all(links.iter().map(|link| ask(link, call::registry_stage(generation.clone()), BULK_TIMEOUT))).await?;
+    try_join_all(borrowing.map(|(link, _)| request(link, call::registry_borrow(blobs.clone()), BULK_TIMEOUT))).await?;
+    try_join_all(links.iter().map(|link| request(link, call::registry_stage(generation.clone()), BULK_TIMEOUT)))
+        .await?;
     // Always in the same order, so that of two pushes at once one is refused before it has flipped anywhere.
-    let flip = |link| ask(link, call::registry_flip(generation.clone()), BULK_TIMEOUT);
+    let flip = |link| request(link, call::registry_flip(generation.clone()), BULK_TIMEOUT);
     let (first, second) = links.split_at(links.len().min(1));
     try_join_all(first.iter().map(flip)).await?;
-    tell(Step::Flipped);
+    tell(Step::Activated);
     // A host of the pair would stop serving if it learned the new number before its own flip. All other hosts are
     // notified at once, because the second host may be lost.
     let note = |later: bool| {
         let now = move |host: &HostName| second.iter().any(|link| link.host == *host) == later;
-        fleet::ask(&fleet.links, QUERY_TIMEOUT, move |host| {
+        fleet::call_each(&fleet.links, QUERY_TIMEOUT, move |host| {
             now(host).then_some(call::registry_pushed(generation.number))
         })
     };
@@ -228,12 +233,12 @@ struct Source<'a> {
 
 impl Source<'_> {
     fn has(&self, digest: &Digest) -> bool {
-        self.bundle.is_some_and(|bundle| bundle.carries(digest) || *digest == self.generation.content.catalogue)
+        self.bundle.is_some_and(|bundle| bundle.contains_blob(digest) || *digest == self.generation.content.catalogue)
     }
 
-    fn piece(&self, digest: &Digest, at: u64) -> Result<Vec<u8>, Note> {
+    fn read_range(&self, digest: &Digest, at: u64) -> Result<Vec<u8>, Note> {
         match (self.bundle, &self.catalogue) {
-            (Some(bundle), _) if bundle.carries(digest) => bundle.piece(digest, at, CHUNK_SIZE),
+            (Some(bundle), _) if bundle.contains_blob(digest) => bundle.read_range(digest, at, CHUNK_SIZE),
             (_, bytes) => Ok(bytes.iter().flatten().skip(at as usize).take(CHUNK_SIZE as usize).copied().collect()),
         }
     }
@@ -255,8 +260,8 @@ impl Source<'_> {
     ) -> Result<(), Error> {
         let mut resumed = at > 0;
         loop {
-            let put = call::registry_put(digest.clone(), size, at, self.piece(&digest, at)?);
-            match ask(link, put, BULK_TIMEOUT).await {
+            let put = call::registry_put(digest.clone(), size, at, self.read_range(&digest, at)?);
+            match request(link, put, BULK_TIMEOUT).await {
                 Ok((bytes, whole)) => {
                     tell(Step::Sent(bytes.saturating_sub(at)));
                     if whole {
@@ -270,7 +275,7 @@ impl Source<'_> {
                     (at, resumed) = (0, false)
                 }
                 Err(Error::AtHost { host, note }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS => {
-                    self.bundle.map_or(Ok(()), |bundle| bundle.damaged(&[digest].into()))?;
+                    self.bundle.map_or(Ok(()), |bundle| bundle.report_damaged(&[digest].into()))?;
                     return Err(Error::AtHost { host, note });
                 }
                 Err(error) => return Err(error),

@@ -11,7 +11,7 @@ use serde::Serialize;
 use wire::registry::{ANSWERED_BY, Generation, ON_STANDBY};
 use wire::{Note, ProbeReport};
 
-use super::hosts::{QUERY_TIMEOUT, absent, pair};
+use super::hosts::{QUERY_TIMEOUT, absence_reason, pair};
 use crate::Fleet;
 use crate::connection::call::{self, RegistryState};
 use crate::connection::fleet;
@@ -80,8 +80,8 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     };
     let state_request = |name: &HostName| is_member(name).then(call::registry_state);
     let (probed, mut held) = tokio::join!(
-        fleet::ask(&fleet.links, QUERY_TIMEOUT, probes),
-        fleet::ask(&fleet.links, QUERY_TIMEOUT, state_request)
+        fleet::call_each(&fleet.links, QUERY_TIMEOUT, probes),
+        fleet::call_each(&fleet.links, QUERY_TIMEOUT, state_request)
     );
     let mut faults: BTreeMap<Note, Vec<HostName>> = BTreeMap::new();
     let mut reports: BTreeMap<HostName, Vec<ProbeReport>> = BTreeMap::new();
@@ -92,7 +92,7 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
                 seen.iter().filter_map(|report| report.note.clone()).collect()
             }
             Some(Err(note)) => vec![note.clone()],
-            None => vec![Note::new("bootstrap-unseen").with_note("why", &absent(fleet, host))],
+            None => vec![Note::new("bootstrap-unseen").with_note("why", &absence_reason(fleet, host))],
         };
         for note in notes {
             let hosts = faults.entry(note).or_default();

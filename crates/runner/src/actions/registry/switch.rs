@@ -6,7 +6,7 @@ use tokio_util::sync::CancellationToken;
 use wire::registry::abbreviated_list;
 use wire::{Note, code};
 
-use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absent, ask, pair};
+use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absence_reason, pair, request};
 use super::survey::{Survey, survey, survey_until};
 use super::transient::wait_while_transient;
 use crate::connection::call;
@@ -25,10 +25,10 @@ pub(super) fn manages_endpoint(cluster: &Cluster) -> bool {
 pub async fn verify(fleet: &Fleet, host: &Host) -> Result<Vec<String>, Error> {
     let not_connected = || Error::AtHost {
         host: host.name.clone(),
-        note: Note::new("bootstrap-unseen").with_note("why", &absent(fleet, host)),
+        note: Note::new("bootstrap-unseen").with_note("why", &absence_reason(fleet, host)),
     };
     let link = fleet.links.get(&host.name).ok_or_else(not_connected)?;
-    ask(link, call::registry_verify(), BULK_TIMEOUT).await
+    request(link, call::registry_verify(), BULK_TIMEOUT).await
 }
 
 /// # Errors
@@ -74,12 +74,12 @@ async fn move_endpoint(cluster: &Cluster, fleet: &mut Fleet, to: &Host, before: 
 }
 
 async fn is_drained(fleet: &mut Fleet, host: &Host) -> bool {
-    crate::actions::maintenance::listed(fleet).await.iter().any(|drained| drained.host == host.name.as_str())
+    crate::actions::maintenance::entries(fleet).await.iter().any(|drained| drained.host == host.name.as_str())
 }
 
 /// Fails back to the primary, if it can serve, after a run has caused a failover. Returns whether it succeeded.
-pub async fn bring_back(cluster: &Cluster, fleet: &mut Fleet) -> bool {
-    let (Some(primary), Ok(seen)) = (cluster.pair().first().copied(), survey(cluster, fleet).await) else {
+pub async fn fail_back(cluster: &Cluster, fleet: &mut Fleet) -> bool {
+    let (Some(primary), Ok(seen)) = (cluster.bootstrap_hosts().first().copied(), survey(cluster, fleet).await) else {
         return false;
     };
     let can = manages_endpoint(cluster) && seen.hosts.iter().any(|host| host.primary && host.ready);
@@ -94,7 +94,7 @@ fn points_to(seen: &Survey, to: &Host) -> bool {
 pub(super) async fn order_switch(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
     let links: Vec<_> = pair(cluster)?.iter().filter_map(|host| fleet.links.get(&host.name)).collect();
     let tell = |host: Option<String>| {
-        join_all(links.iter().map(move |link| ask(link, call::registry_order(host.clone()), QUERY_TIMEOUT)))
+        join_all(links.iter().map(move |link| request(link, call::registry_order(host.clone()), QUERY_TIMEOUT)))
     };
     let told: Result<Vec<_>, _> = tell(Some(to.name.to_string())).await.into_iter().collect();
     let seen = match told {

@@ -13,7 +13,7 @@ use crate::Fleet;
 use crate::connection::call;
 use crate::execution::settle::SLOW_ROUND_INTERVAL;
 
-const LIMIT: Duration = Duration::from_secs(60);
+const TRANSIENT_TIMEOUT: Duration = Duration::from_secs(60);
 /// For daemons that have just started to complete their first round.
 const STARTUP_GRACE: Duration = Duration::from_secs(5);
 
@@ -27,7 +27,7 @@ pub(super) async fn wait_while_transient(
     done: impl Fn(&Survey) -> bool,
 ) -> Result<Survey, Note> {
     let (begun, mut slow_hosts, mut booted) = (Instant::now(), SlowHosts::new(STARTUP_GRACE), None::<Instant>);
-    while !done(&seen) && seen.hosts.iter().all(|host| host.reached) && begun.elapsed() < LIMIT {
+    while !done(&seen) && seen.hosts.iter().all(|host| host.reached) && begun.elapsed() < TRANSIENT_TIMEOUT {
         if is_booting(fleet, target).await {
             booted = Some(Instant::now());
         }

@@ -8,9 +8,9 @@ use secret::{Redactor, is_sensitive_name};
 use super::LINE_SEPARATOR;
 
 /// Shorter values under a harmless name, such as `true` or `8080`, would be redacted all over the logs.
-const SHORTEST_PLAIN: usize = 6;
+const MIN_PLAIN_LENGTH: usize = 6;
 /// A word of this length with letters and digits in a service's file is probably a key.
-const SHORTEST_KEY: usize = 12;
+const MIN_KEY_LENGTH: usize = 12;
 
 pub struct Collector {
     pub redactor: Redactor,
@@ -42,7 +42,7 @@ impl Collector {
     /// Adds a value that is not known to be a secret, unless that would do more harm than good.
     fn plain(&mut self, value: &str) -> bool {
         let value = value.trim();
-        let adds = value.len() >= SHORTEST_PLAIN && !self.public.contains(value) && !value.ends_with("://");
+        let adds = value.len() >= MIN_PLAIN_LENGTH && !self.public.contains(value) && !value.ends_with("://");
         if adds {
             self.secret(value);
         }
@@ -103,7 +103,7 @@ fn values(line: &str) -> Vec<&str> {
         found.extend(line.split('<').map(|part| part.split_once('>').map_or(part, |(_, text)| text)));
     }
     let is_key = |word: &&str| {
-        word.len() >= SHORTEST_KEY && word.contains(char::is_numeric) && word.contains(char::is_alphabetic)
+        word.len() >= MIN_KEY_LENGTH && word.contains(char::is_numeric) && word.contains(char::is_alphabetic)
     };
     found.extend(line.split(|c: char| !c.is_ascii_alphanumeric() && !"+_-".contains(c)).filter(is_key));
     found

@@ -63,7 +63,7 @@ pub async fn private_on_host(cluster: &Cluster, link: &Link, limit: Duration) ->
 }
 
 /// The private sources on this machine. After a rollback, no host has this version.
-pub(super) fn private_here(cluster: &Cluster) -> std::io::Result<Vec<Secret>> {
+pub(super) fn local_private_sources(cluster: &Cluster) -> std::io::Result<Vec<Secret>> {
     let mut files = Vec::new();
     for source in cluster.services.iter().flat_map(private_sources) {
         let SourceContents::Local { listing, root } = &source.contents else { continue };

@@ -20,7 +20,7 @@ const LINE_SEPARATOR: &str = "; ";
 /// The arguments in which hosts quote a unit's journal or a command's output.
 const QUOTES: [&str; 2] = ["log", "said"];
 /// For each of the two requests for a host's private files.
-const LIMIT: Duration = Duration::from_secs(15);
+const READ_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub(crate) fn quotes_output(note: &Note) -> bool {
     note.args.keys().any(|name| name.rsplit('.').next().is_some_and(|name| QUOTES.contains(&name)))
@@ -35,7 +35,7 @@ pub(crate) fn scrub(note: Note, cluster: &Cluster, secrets: &ClusterSecrets, fil
 }
 
 /// Scrubs the failure of a step on `host`, private sources included. If they cannot be read, the quotes are withheld.
-pub(crate) async fn failure(
+pub(crate) async fn scrub_failure(
     note: Note,
     cluster: &Cluster,
     secrets: &ClusterSecrets,
@@ -45,7 +45,8 @@ pub(crate) async fn failure(
     // A rollback may have removed a copy that came from another host of the service.
     let services: Vec<_> = files::with_private_sources(cluster).filter(|it| it.hosts().contains(host)).collect();
     let peers = links.iter().filter(|(name, _)| *name == host || services.iter().any(|it| it.hosts().contains(*name)));
-    let reads = peers.map(|(name, link)| async move { (name, files::private_on_host(cluster, link, LIMIT).await) });
+    let reads =
+        peers.map(|(name, link)| async move { (name, files::private_on_host(cluster, link, READ_TIMEOUT).await) });
     let (mut contents, mut is_complete) = (Vec::new(), true);
     for (name, copies) in join_all(reads).await {
         match copies {
@@ -56,7 +57,7 @@ pub(crate) async fn failure(
     let (code, cluster, secrets) = (note.code.clone(), cluster.clone(), secrets.clone());
     // Large files take seconds, during which the run lock must be renewed.
     let scrubbed = tokio::task::spawn_blocking(move || {
-        let local = files::private_here(&cluster);
+        let local = files::local_private_sources(&cluster);
         let note = if is_complete && local.is_ok() { note } else { withhold_quotes(note) };
         contents.extend(local.into_iter().flatten());
         scrub(note, &cluster, &secrets, &contents)
@@ -136,8 +137,8 @@ mod tests {
             SourceContents::Local { listing: Listing([(String::new(), entry)].into()), root: root.clone() };
         let (note, links, host) = (rolled_back("got planted"), BTreeMap::new(), &cluster.hosts[0].name);
         assert!(quotes_output(&note));
-        assert_eq!(failure(note.clone(), &cluster, &secrets, &links, host).await, rolled_back("got [redacted]"));
+        assert_eq!(scrub_failure(note.clone(), &cluster, &secrets, &links, host).await, rolled_back("got [redacted]"));
         std::fs::remove_file(root).unwrap();
-        assert_eq!(failure(note, &cluster, &secrets, &links, host).await, rolled_back(REDACTED));
+        assert_eq!(scrub_failure(note, &cluster, &secrets, &links, host).await, rolled_back(REDACTED));
     }
 }

@@ -76,7 +76,7 @@ fn run_locally(demo: &Demo, words: &[&str]) {
 /// Writes `chart.tgz` next to the cluster file, and returns its SHA-256.
 pub fn pack_chart(demo: &Demo) -> String {
     run_locally(demo, &["tar", "--create", "--gzip", "--file=chart.tgz", &format!("--directory={CHART}/.."), "chart"]);
-    net::hash::of(&fs::read(demo.directory().join("chart.tgz")).unwrap()).hex().to_owned()
+    net::hash::digest_bytes(&fs::read(demo.directory().join("chart.tgz")).unwrap()).hex().to_owned()
 }
 
 /// Selects a version, and a local copy of the chart whose file in `crds/` has that version too.
