@@ -37,7 +37,7 @@
 //!    - Define them in `model/src/raw.rs` or `raw/`, where comments become schema descriptions. Add a field to
 //!      [`Cluster`], and update `docs/cluster-file.md` in both languages.
 //!    - Validate them in `model/src/check`, with codes in `model/src/codes.rs` and messages in `problems.ftl`. Reserve
-//!      directories and ports in [`model::places`].
+//!      directories and ports in [`model::reserved`].
 //!    - New roles and capabilities are variants of [`model::Role`] and [`Capability`]. A capability needs a name in
 //!      `cli.ftl`. To drill it, add a client in `drill/src/workload`, and use it in `drill::prediction` and `drill::conduct`.
 //! 7. **For a virtual IP**, declare the [endpoint](Descriptor::endpoints), and assign one of its

@@ -91,7 +91,7 @@ pub use gateway::certificates::file as gateway_certificate;
 pub use gateway::proxy::{HEALTH as GATEWAY_HEALTH_PATH, configuration as gateway_configuration};
 pub use kubernetes::runtime::binary_directories;
 pub use link::primary_link_probe;
-pub use model::places;
+pub use model::reserved;
 pub use overview::{
     after, after_everywhere, attach_inputs, by_id, by_leaf, capabilities, capability_of, console_clash, export,
     external_balancer, external_facts, external_query, firewall_rules, foundation, handover, held_with_inbound_blocked,

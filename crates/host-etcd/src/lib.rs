@@ -39,7 +39,7 @@ pub fn local_access() -> Access {
 
 /// Access to the local member of the Kubernetes etcd, on a control plane node.
 pub fn kubernetes_access() -> Access {
-    components::kube_etcd_access(&[([127, 0, 0, 1], components::places::KUBE_ETCD_PORTS[0]).into()])
+    components::kube_etcd_access(&[([127, 0, 0, 1], components::reserved::KUBE_ETCD_PORTS[0]).into()])
 }
 
 /// The data directory of this host's own member.

@@ -42,7 +42,7 @@ fn allow_for_catching_up(unit: &str, allowed: bool) -> Result<(), Error> {
 
 /// Like [`change`], for the Kubernetes etcd.
 pub fn change_of_kubernetes(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
-    let member = (components::ETCD_UNITS[1], Path::new(components::places::KUBE_ETCD_DATA));
+    let member = (components::ETCD_UNITS[1], Path::new(components::reserved::KUBE_ETCD_DATA));
     let changed = change_in(&components::kube_etcd_access(through), member, name, change);
     changed.map_err(|error| Error::Noted(Note::of_kube_etcd(&error.note())))
 }

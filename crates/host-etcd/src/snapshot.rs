@@ -216,7 +216,7 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
 /// Kubernetes controllers resume their watches at the last revision that they saw. A higher, compacted revision makes them
 /// list again instead of keeping objects that the snapshot lacks. Older tools do not have these flags.
 fn revision_bump(data: &Path, tool: &str, snapshot: &str) -> Option<u128> {
-    if data != Path::new(components::places::KUBE_ETCD_DATA) {
+    if data != Path::new(components::reserved::KUBE_ETCD_DATA) {
         return None;
     }
     let help = succeed(tool, &["snapshot", "restore", "--help"], DEFAULT_TIMEOUT).ok()?;
@@ -235,7 +235,7 @@ fn bump_towards_clock(revision: u64, since_epoch: Duration) -> u128 {
 
 /// The tool of the version that will open the data. 3.4 has only etcdctl, and from 3.6 on only etcdutl can restore.
 fn restore_tool(data: &Path) -> String {
-    let of_kubernetes = data == Path::new(components::places::KUBE_ETCD_DATA);
+    let of_kubernetes = data == Path::new(components::reserved::KUBE_ETCD_DATA);
     match host_system::upstream::configured_etcd().filter(|_| of_kubernetes) {
         Some(version) => format!("{}/etcdutl", wire::upstream::Project::Etcd.directory(&version)),
         None if succeed("etcdutl", &["version"], DEFAULT_TIMEOUT).is_ok() => "etcdutl".to_owned(),

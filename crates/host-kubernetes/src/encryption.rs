@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use components::places::{ETCD_DATA, KUBE_ETCD_DATA};
+use components::reserved::{ETCD_DATA, KUBE_ETCD_DATA};
 use host_system::store::Store;
 use host_system::{Error, lock};
 use net::kubernetes::Api;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::fs;
 use std::time::Instant;
 
-use host_database::mariadb::neighbours;
+use host_database::mariadb::foreign_servers;
 use host_system::addresses::interfaces;
 use host_system::kernel::memory_mib;
 use host_system::store::Store;
@@ -108,7 +108,7 @@ fn socket_owners() -> HashMap<String, (String, String)> {
         let directory = format!("/proc/{pid}");
         let name = text(&format!("{directory}/comm"));
         // Without the PID, an unrelated server would be mistaken for the engine that a component adopts.
-        let name = if neighbours::is_foreign_server(directory.as_ref()) { format!("{name}[{pid}]") } else { name };
+        let name = if foreign_servers::is_foreign_server(directory.as_ref()) { format!("{name}[{pid}]") } else { name };
         let groups = procfs::cgroups(pid);
         let unit = groups.split(['/', '\n']).rfind(|group| group.ends_with(".service")).unwrap_or_default();
         owners.extend(sockets.map(|(_, inode)| (inode, (name.clone(), unit.to_owned()))));

@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 
 use host_database::galera;
 use host_database::mariadb::{external, settings, sql};
-use host_database::replication::piloted;
+use host_database::replication::managed_unit;
 use host_storage::glusterfs;
 use host_system::resources::{
     account, backup_credentials, block, certificate, command, container_image, file, kernel, package, program, selinux,
@@ -47,7 +47,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::Program { .. } => program::observe(),
         Resource::MountPoint { path } => Ok(host_storage::mount_point::observe(path)),
         Resource::Unit { name, enabled, active } => unit::compare(store, name, &systemd::unit(name), *enabled, *active),
-        Resource::Piloted { unit, .. } => piloted::observe(store, unit),
+        Resource::Piloted { unit, .. } => managed_unit::observe(store, unit),
         Resource::Flag { .. }
         | Resource::Kill { .. }
         | Resource::Touch(_)
@@ -168,7 +168,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
     if !difference.is_change() {
         match resource {
             Resource::ExternalSchema { .. } => {}
-            Resource::Piloted { unit, address } => piloted::adopt(store, cluster, unit, address.as_deref())?,
+            Resource::Piloted { unit, address } => managed_unit::adopt(store, cluster, unit, address.as_deref())?,
             // Record that it was already in the desired state, so that uninstalling leaves it.
             _ => store.record_original(cluster, &resource.key(), || Ok(OriginalState::Present))?,
         }
@@ -189,7 +189,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         unit::mark_reload_pending()?;
     }
     if matches!(resource, Resource::SqlSchema { .. } | Resource::SqlAccount { .. } | Resource::SqlWriterTable) {
-        piloted::require_primary()?;
+        managed_unit::require_primary()?;
     }
     match resource {
         Resource::Package { name, image: None, .. } => package::apply(store, cluster, name),
@@ -225,7 +225,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::Unit { name, enabled, active } => {
             units::apply(store, cluster, (name, shown.take()), *enabled, *active)
         }
-        Resource::Piloted { unit, address } => piloted::apply(store, cluster, unit, address.as_deref()),
+        Resource::Piloted { unit, address } => managed_unit::apply(store, cluster, unit, address.as_deref()),
         Resource::Flag { .. }
         | Resource::Kill { .. }
         | Resource::Touch(_)

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use host_database::mariadb;
-use host_database::replication::piloted;
+use host_database::replication::managed_unit;
 use host_storage::glusterfs::brick;
 use host_system::resources::unit;
 use host_system::store::{self, Entry, OriginalState, Store};
@@ -24,7 +24,7 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
         let note = wire::Note::new("withdraw-other-cluster").with("cluster", &manifest.cluster).with("asked", cluster);
         return Err(Error::Noted(note));
     }
-    piloted::adopt_unrecorded(store, cluster)?;
+    managed_unit::adopt_unrecorded(store, cluster)?;
     let manifest = store.manifest()?.unwrap_or(manifest);
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
     let shared_files = brick::data().into_iter().chain(host_storage::ganesha::server::data());
@@ -112,7 +112,7 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
             if !now.exists {
                 return Ok(false);
             }
-            let active = *active && !piloted::is_agent_managed(name);
+            let active = *active && !managed_unit::is_agent_managed(name);
             // Also an inactive unit, whose start may be queued on a host that is still booting.
             if !active {
                 units::stop_without_peers(name)?;

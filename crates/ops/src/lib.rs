@@ -39,7 +39,7 @@ pub mod preflight;
 mod preview;
 pub mod reboot;
 pub mod registry;
-pub mod rotate;
+pub mod rotation;
 pub mod run;
 mod run_options;
 pub mod secrets;

@@ -47,7 +47,7 @@ pub struct Health {
     /// Informational notes that are not faults of the cluster.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Note>,
-    /// Changes of the last applied file that are still pending on hosts ([`crate::owed`]).
+    /// Changes of the last applied file that are still pending on hosts ([`crate::pending`]).
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub owed: Vec<Note>,
 }

@@ -4,7 +4,7 @@ use model::HostName;
 use wire::{HEALING, Note};
 
 use crate::health::{CapabilityHealth, ComponentHealth, Health, MAINTENANCE, State};
-use crate::owed::UNDER_WAY;
+use crate::pending::UNDER_WAY;
 
 /// The capabilities, components and hosts that are worse `now` than `before` the reboot of `rebooted`.
 ///

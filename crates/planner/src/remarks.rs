@@ -7,7 +7,7 @@ use model::{BackupDestination, Cluster, Host, HostName, Owner};
 use wire::{Facts, Note};
 
 use crate::leave::added;
-use crate::moving::{overlap_cluster, previous_if_unfinished};
+use crate::vip_change::{overlap_cluster, previous_if_unfinished};
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
 

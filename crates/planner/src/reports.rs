@@ -14,7 +14,7 @@ pub struct ClusterReports<'a> {
     pub reports: &'a BTreeMap<HostName, Vec<ProbeReport>>,
     /// The unreachable hosts, each with the reason.
     pub absent: &'a BTreeMap<HostName, Note>,
-    /// While virtual IPs change: the cluster with both the old and the new addresses ([`crate::moving::between`]).
+    /// While virtual IPs change: the cluster with both the old and the new addresses ([`crate::vip_change::overlap_cluster`]).
     pub moving: Option<&'a Cluster>,
 }
 

@@ -65,7 +65,7 @@ fn a_pair_with_another_name_or_port_is_not_kept_at_its_old_address() {
     let file = include_str!("../../../examples/offline.yaml");
     let both = |to: &str| {
         let after = model::parse(&file.replace("102, names: [bootstrap.example.com]", to)).unwrap();
-        planner::moving::overlap_cluster(&model::parse(file).unwrap(), &after).is_some()
+        planner::vip_change::overlap_cluster(&model::parse(file).unwrap(), &after).is_some()
     };
     let same = "103, names: [bootstrap.example.com]";
     assert_eq!(

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use model::{Cluster, Host};
-use planner::moving::{overlap_cluster, overlap_steps};
+use planner::vip_change::{overlap_cluster, overlap_steps};
 use wire::{Facts, Resource};
 
 /// Combinations of gateway roles and endpoint options, with virtual IPs that end in these numbers.

@@ -228,7 +228,7 @@ pub(super) fn install_warnings(site: Site<'_>) -> impl Iterator<Item = Note> + u
 fn context_5(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<Value, Note> {
     let (cluster, common) = (site.cluster, chart_context(site)?);
     let ours = cluster.kubernetes.is_some();
-    let port = if ours { model::places::KUBE_ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
+    let port = if ours { model::reserved::KUBE_ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
     let members = cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, port));
     Ok(context! {
         six => false, containerd => ours, secret => wire::kubernetes::ETCD_SECRET[1],

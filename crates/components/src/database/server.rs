@@ -19,7 +19,7 @@ pub use model::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 pub const UNIT: &str = crate::shared::units::MARIADB;
 /// Debian's socket activation holds the port that a member must bind itself.
 pub const SOCKET_UNIT: &str = "mariadb.socket";
-pub const DATA: &str = model::places::DATABASE_DATA;
+pub const DATA: &str = model::reserved::DATABASE_DATA;
 /// The server's Unix socket.
 pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
 /// The default option files, in the order in which the server reads them.

@@ -4,7 +4,7 @@
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
-use model::places::{ETCD_DATA, KUBE_ETCD_DATA, KUBE_ETCD_PORTS};
+use model::reserved::{ETCD_DATA, KUBE_ETCD_DATA, KUBE_ETCD_PORTS};
 use model::{Cluster, Host};
 use wire::facts::EtcdMember;
 use wire::kubernetes::ETCD_CERTIFICATES;

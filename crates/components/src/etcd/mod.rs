@@ -12,7 +12,7 @@ mod version;
 use std::net::{Ipv4Addr, SocketAddr};
 
 use minijinja::context;
-use model::places::{ETCD_DATA, KUBE_ETCD_DATA};
+use model::reserved::{ETCD_DATA, KUBE_ETCD_DATA};
 use model::{Cluster, Host, HostName, Owner};
 use wire::engines::Image;
 use wire::relocation::HostMove;

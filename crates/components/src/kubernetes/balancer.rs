@@ -4,7 +4,7 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use minijinja::context;
-use model::places::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS, KUBE_PROXIED_ETCD_PORT};
+use model::reserved::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS, KUBE_PROXIED_ETCD_PORT};
 use model::{Cluster, Host};
 use wire::{Probe, ProbeKind, Resource, UnitEffect};
 

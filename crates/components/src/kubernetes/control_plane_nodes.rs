@@ -34,7 +34,7 @@ const SIZE: &str = "quorate_kubernetes_etcd_size_bytes";
 const QUOTA: &str = "quorate_kubernetes_etcd_quota_bytes";
 /// The local etcd member's address that needs no client certificate.
 const LOCAL_ETCD_MEMBER: SocketAddr =
-    SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), model::places::KUBE_ETCD_PORTS[2]);
+    SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), model::reserved::KUBE_ETCD_PORTS[2]);
 pub(super) const OWN_AUTHORITIES: OwnAuthorities = OwnAuthorities {
     names: &AUTHORITIES,
     complete: authorities::complete,

@@ -24,7 +24,7 @@ pub struct Kubelet;
 declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 pub const PORT: u16 = model::Kubernetes::KUBELET_PORT;
-const HEALTH_PORT: u16 = model::places::KUBELET_HEALTH_PORT;
+const HEALTH_PORT: u16 = model::reserved::KUBELET_HEALTH_PORT;
 pub const HEALTH_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), HEALTH_PORT);
 const RESOLVER: &str = "/etc/resolv.conf";
 const RESOLVED: &str = "/run/systemd/resolve/resolv.conf";

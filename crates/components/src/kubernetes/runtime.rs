@@ -25,7 +25,7 @@ pub struct Runtime;
 declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const DROP_IN_DIR: &str = "/etc/systemd/system/containerd.service.d";
-const DATA: &str = model::places::CONTAINERD_DATA;
+const DATA: &str = model::reserved::CONTAINERD_DATA;
 
 /// The directories outside the engine image and Quorate's own from which the cluster's binaries run.
 pub fn binary_directories(cluster: &Cluster) -> &'static [&'static str] {

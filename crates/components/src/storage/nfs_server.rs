@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use minijinja::context;
-use model::places::NFS_PORT;
+use model::reserved::NFS_PORT;
 use model::{Cluster, Host, Kubernetes, NfsServer};
 use wire::engines::Image;
 use wire::query::{self, Query};

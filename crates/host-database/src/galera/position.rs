@@ -13,7 +13,7 @@ use super::Status;
 use super::bootstrap::has_formed;
 use super::position_lock::PositionLock;
 use super::saved_state::{SavedState, is_uuid, read_saved_state};
-use crate::mariadb::{DATA, Session, UNIT, neighbours};
+use crate::mariadb::{DATA, Session, UNIT, foreign_servers};
 
 /// Marks a member that was stopped for a recovery, and stores its position. Any start of the unit removes it.
 pub(super) const HELD_FILE: &str = "/run/quorate/galera-held.json";
@@ -99,7 +99,7 @@ fn start_position(command_line: &str) -> Option<i64> {
 }
 
 fn run_recovery() -> Option<(String, i64)> {
-    if neighbours::data_in_use() {
+    if foreign_servers::data_in_use() {
         return None;
     }
     let arguments = ["--user=mysql", "--wsrep-recover", "--disable-log-error"];

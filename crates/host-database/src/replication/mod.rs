@@ -17,7 +17,7 @@ mod handover;
 mod heartbeat;
 mod inspect;
 mod instance;
-pub mod piloted;
+pub mod managed_unit;
 mod probe;
 mod relay;
 mod server;

@@ -2,9 +2,9 @@
 //! fence.
 
 mod address;
+pub mod controller;
 pub mod fence;
 mod impairment;
-pub mod keeper;
 pub mod release;
 mod server;
 pub mod state;

@@ -26,7 +26,7 @@ fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
         .options
         .iter()
         .find_map(|option| option.strip_prefix("port=")?.parse().ok())
-        .unwrap_or(components::places::NFS_PORT);
+        .unwrap_or(components::reserved::NFS_PORT);
     let connect = || {
         let mut last = std::io::Error::other("cannot resolve the host name");
         for address in net::web::look_up(&export.server, host_system::command::DEFAULT_TIMEOUT).unwrap_or_default() {

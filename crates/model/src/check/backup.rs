@@ -8,7 +8,7 @@ use crate::backup::{Backup, BackupDestination, FilesBackup, Schedule, Snapshots}
 use crate::suggest::nearest;
 use crate::types::{HostName, Role};
 use crate::yaml::At;
-use crate::{codes, places, raw};
+use crate::{codes, raw, reserved};
 
 const SCHEDULE: Schedule = Schedule::Daily { hour: 2, minute: 30 };
 const DAILY: u32 = 7;
@@ -17,11 +17,11 @@ const BINLOG_EVERY: u32 = 5;
 const REGION: &str = "us-east-1";
 /// Directories that would be lost with the data, that Quorate deletes, or that belong to the system.
 const FORBIDDEN_DIRECTORIES: [&str; 10] =
-    [places::DATABASE_DATA, "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
+    [reserved::DATABASE_DATA, "/var/lib/quorate", "/etc", "/usr", "/proc", "/sys", "/dev", "/run", "/boot", "/tmp"];
 
 /// Additional forbidden directories on a control plane node.
 fn kubernetes_directories() -> impl Iterator<Item = &'static str> {
-    places::etcd_directories().chain([places::KUBELET_DATA, places::CONTAINERD_DATA])
+    reserved::etcd_directories().chain([reserved::KUBELET_DATA, reserved::CONTAINERD_DATA])
 }
 
 pub(super) fn check(raw: &raw::Backup, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Backup> {

@@ -13,8 +13,8 @@ use super::urls::{is_host, is_https_url_or_path, is_proxy, is_repository, redact
 use super::{Findings, backup, kubelet, names, paths};
 use crate::kubernetes::{Kubernetes, NetworkPlugin};
 use crate::manifest::Manifest;
-use crate::places::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS, KUBELET_HEALTH_PORT};
 use crate::platform::{Platform, PlatformKind};
+use crate::reserved::{KUBE_BALANCER_PORT, KUBE_ETCD_PORTS, KUBELET_HEALTH_PORT};
 use crate::storage::Storage;
 use crate::types::{CONTROL, Endpoint, Role};
 use crate::yaml::At;

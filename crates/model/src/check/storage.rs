@@ -14,7 +14,7 @@ use crate::service::{Program, Service};
 use crate::storage::{Export, Glusterfs, Mount, NfsServer, NfsVersion, ReplicaSet, Storage};
 use crate::types::{HostName, Role};
 use crate::yaml::At;
-use crate::{codes, places, raw};
+use crate::{codes, raw, reserved};
 
 /// More copies make every write slower and nothing safer.
 const MAX_REPLICAS: i64 = 9;
@@ -33,7 +33,7 @@ const RESERVED: [&str; 14] = [
     "/sys",
     "/tmp",
     "/usr",
-    places::DATABASE_DATA,
+    reserved::DATABASE_DATA,
     "/var/lib/quorate",
     "/var/tmp",
 ];
@@ -225,7 +225,7 @@ fn is_nested(one: &str, other: &str) -> bool {
 
 fn directory(at: &At<String>, found: &mut Findings) -> String {
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
-    let taken = RESERVED.into_iter().chain(places::etcd_directories()).any(|reserved| is_nested(path, reserved));
+    let taken = RESERVED.into_iter().chain(reserved::etcd_directories()).any(|reserved| is_nested(path, reserved));
     check_format("directory", path, at.span, is_safe_path(path) && !taken, found)
 }
 

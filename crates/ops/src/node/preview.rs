@@ -9,7 +9,7 @@ use super::request::{Removal, RemovalRequest};
 use crate::cluster_file::comma_separated;
 use crate::failure::Failure;
 use crate::preview::{Level, Preview, Section, Tolerance};
-use crate::{rotate, run};
+use crate::{rotation, run};
 
 /// Checks every phase, and describes them in their order.
 pub(super) async fn build(removal: &Removal<'_>) -> Result<Preview, Failure> {
@@ -100,7 +100,7 @@ fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
         missing_key = external_ca::required_missing_key(&state.secrets, &applied.directory);
         external_root_stays = external_ca::pending_rotation_keeps_root(&state) == Some(true) && missing_key.is_none();
     }
-    rotate::describe_impact(preview, &request.next.cluster, missing_key.as_deref(), external_root_stays);
+    rotation::describe_impact(preview, &request.next.cluster, missing_key.as_deref(), external_root_stays);
     let had_keys = comma_separated(external_ca::hosts_with_server_keys(before, hosts));
     if external_root_stays && !had_keys.is_empty() {
         preview.add(Level::Caution, Note::new("node-had-outside-key").with("hosts", &had_keys));
@@ -110,5 +110,5 @@ fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
     }
     let exposed = state.iter().flat_map(|state| &state.secrets.exposed).map(String::as_str);
     let known = components::kubernetes::authorities::replace::known_to(before, hosts);
-    rotate::describe_kubernetes_impact(preview, before, &exposed.chain(known.iter().copied()).collect::<Vec<_>>());
+    rotation::describe_kubernetes_impact(preview, before, &exposed.chain(known.iter().copied()).collect::<Vec<_>>());
 }

@@ -12,7 +12,7 @@ use crate::cluster_file::{ClusterFile, as_argument, comma_separated};
 use crate::failure::{Failure, Kind};
 use crate::frontend::{Event, Phase};
 use crate::preview::Level;
-use crate::rotate::{CaRotation, Cause};
+use crate::rotation::{CaRotation, Cause};
 use crate::run::{self, Approval, Mode, RunOptions};
 use crate::{backup, engines, files, status};
 

@@ -1,6 +1,6 @@
 //! Build hosts should use SSDs (R517-5). Only a warning, because virtual disks often report themselves as rotational.
 
-use model::places::IMAGE_DIRECTORIES;
+use model::reserved::IMAGE_DIRECTORIES;
 use model::{Host, Role};
 use wire::query::{self, Query};
 use wire::{Disk, Note};

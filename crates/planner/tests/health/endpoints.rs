@@ -84,7 +84,7 @@ fn a_changing_address_is_lost_only_if_the_old_one_fails_too() {
     let before = cluster(Preset::ThreeNode);
     let text = model::preset(Preset::ThreeNode).replace("10.88.0.101", "10.88.0.111");
     let after = model::parse(&text).unwrap();
-    let between = planner::moving::overlap_cluster(&before, &after).unwrap();
+    let between = planner::vip_change::overlap_cluster(&before, &after).unwrap();
     let mut reports = healthy_reports(&between);
     let database = |former_answers: bool, reports: &mut Reports| {
         for report in reports.values_mut().flatten() {

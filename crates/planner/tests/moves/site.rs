@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, HostName};
 use planner::leave::{RemovalAction, removal_actions};
-use planner::moving::{overlap_cluster, overlap_steps, redirect_steps};
 use planner::preflight::refusals;
 use planner::select::{Selection, select};
 use planner::steps::{Comparisons, plan};
+use planner::vip_change::{overlap_cluster, overlap_steps, redirect_steps};
 use planner::{Plan, Step, check, desired};
 
 use crate::moves::database::{Database, State};

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use ops::Failure;
-use ops::rotate::RotateOptions;
+use ops::rotation::RotateOptions;
 
 use crate::args::{RotateArgs, SecretAction, SecretArgs};
 use crate::terminal::{self, View};
@@ -30,7 +30,7 @@ pub async fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 keep_outside,
                 unattended: yes,
             };
-            ops::rotate::rotate(&session, &file, &options).await?;
+            ops::rotation::rotate(&session, &file, &options).await?;
         }
     }
     Ok(ExitCode::SUCCESS)

@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::Subcommand;
 use host_etcd::integrity;
 use host_service::hooks;
-use host_service::singleton::{fence, keeper, state};
+use host_service::singleton::{controller, fence, state};
 use host_storage::glusterfs::{admission, client, healing, names, program, refill, scrub};
 use host_storage::{mount_point, mount_watcher, nfs};
 use ipnet::IpNet;
@@ -52,7 +52,7 @@ pub fn run_service_hook(hook: &ServiceHook) -> Result<ExitCode, Failure> {
         ServiceHook::Started { name } => hooks::started(name),
         ServiceHook::Stopping { name, seconds, ports } => hooks::stopping(name, ports, Duration::from_secs(*seconds)),
         ServiceHook::Keep { name, server, seconds, vip } => {
-            keeper::run_controller(name, server, Duration::from_secs(*seconds), *vip)
+            controller::run_controller(name, server, Duration::from_secs(*seconds), *vip)
         }
         ServiceHook::KeeperStarted { name } => state::started(name),
         ServiceHook::KeeperStopping { name } => state::stopping(name),

@@ -130,7 +130,7 @@ async fn validate_transition(
         return Ok(());
     };
     let (full, _) = facts::compare(&between, fleet, facts, state, options.wanted(state), None).await;
-    let mut transition = select(full, &planner::moving::overlap_steps(&between));
+    let mut transition = select(full, &planner::vip_change::overlap_steps(&between));
     crate::execution::validate::validate_files(&between, &fleet.links, &mut transition, &state.secrets).await?;
     let additional = transition.steps.iter().filter(|step| plan.step(&step.id).is_none()).count();
     if additional > 0 {

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use model::Cluster;
-use planner::moving::{overlap_cluster, overlap_steps, previous_if_unfinished, redirect_steps};
 use planner::select::select;
+use planner::vip_change::{overlap_cluster, overlap_steps, previous_if_unfinished, redirect_steps};
 use planner::{Plan, check};
 use retry::Retry;
 use wire::{ClusterState, Note, Probe, Progress, code};

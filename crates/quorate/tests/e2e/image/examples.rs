@@ -1,5 +1,5 @@
 //! The examples on bare hosts whose systemd and C library are older than the image's. `offline.yaml` is in `bootstrap`,
-//! `services.yaml` in `further`, and the others in `rancher` and `kubernetes::life::bare`.
+//! `services.yaml` in `further`, and the others in `rancher` and `kubernetes::workflows::bare`.
 
 use lab::{Options, Release};
 

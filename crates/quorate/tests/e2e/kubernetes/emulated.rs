@@ -2,8 +2,8 @@
 
 use lab::{Options, Size};
 
-use super::life::remove_hosts;
 use super::site::{EXAMPLE, LIMIT, web};
+use super::workflows::remove_hosts;
 use crate::support::{Demo, eventually, options};
 
 #[test]

@@ -2,12 +2,12 @@
 
 mod emulated;
 mod install;
-mod life;
 mod production;
 mod readdress;
 mod released;
 mod site;
 mod upstream;
+mod workflows;
 
 use std::time::Duration;
 

@@ -5,8 +5,8 @@ use std::fs;
 use lab::{Options, Release};
 
 use super::NODES;
-use super::life::without;
 use super::site::LIMIT;
+use super::workflows::without;
 use crate::compatibility::released::released;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually, untouched};

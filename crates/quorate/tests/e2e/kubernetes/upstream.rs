@@ -3,9 +3,9 @@
 use lab::Release;
 
 use super::FAILOVER;
-use super::life::{refused, without};
 use super::production::runtime::start_registries;
 use super::site::{MASTERS, Requests, upstream_version, upstream_versions};
+use super::workflows::{refused, without};
 use crate::messages::{Says, msg};
 use crate::support::Demo;
 

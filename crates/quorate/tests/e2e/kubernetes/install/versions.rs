@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::{Value, json};
 
 use super::fixture::*;
-use crate::kubernetes::life::refused;
+use crate::kubernetes::workflows::refused;
 use crate::messages::{Says, msg};
 use crate::support::Demo;
 
