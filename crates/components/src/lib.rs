@@ -73,8 +73,7 @@ pub use database::galera::{
     DONORS as GALERA_DONORS, EVICTED as GALERA_EVICTED, PENDING as GALERA_PENDING, PRESERVED as GALERA_PRESERVED,
     UNREPLICATED_TABLES as GALERA_UNREPLICATED, advice as galera_advice, may_serve_stale_reads,
 };
-pub use database::mode::fill_server;
-pub use database::mode::uses_maxscale;
+pub use database::mode::{fill_server, serves_without_election as database_serves_without_election, uses_maxscale};
 pub use database::replication::replicas::Replicas;
 pub use database::server;
 pub use etcd::alarms::{CORRUPT as ETCD_CORRUPT, FULL as ETCD_FULL};
@@ -85,7 +84,7 @@ pub use etcd::integrity::{DAMAGE_MARKER as ETCD_DAMAGE_MARKER, LocalMember as Lo
 pub use etcd::{
     access as etcd_access, access_of_agent as etcd_access_of_agent, access_of_kubernetes as kube_etcd_access,
     environment as etcdctl_environment, own_address as etcd_own_address, own_data as etcd_own_data,
-    own_local_only as etcd_own_local_only,
+    own_local_only as etcd_own_local_only, probes_coordination_quorum,
 };
 pub use gateway::certificates::file as gateway_certificate;
 pub use gateway::proxy::{HEALTH as GATEWAY_HEALTH_PATH, configuration as gateway_configuration};

@@ -51,7 +51,7 @@ pub fn health(cluster: &Cluster, evidence: &AgentEvidence<'_>, absent: &BTreeMap
 /// - An active singleton service keeps working without etcd.
 pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
     let mut reports = as_status_reports(cluster, evidence);
-    apply_proven_etcd_quorum(&mut reports, evidence);
+    apply_proven_quorum(&mut reports, evidence);
     let health =
         health_of(ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None }, evidence);
 
@@ -71,9 +71,9 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
     let is_singleton = |name: &String| cluster.services.iter().any(|it| it.name == *name && it.is_singleton());
     let lost = health.capabilities.iter().filter(|it| it.state == State::Lost && it.parts.is_empty());
     let mut lost = lost.map(|it| it.capability).filter(|it| ![Capability::Database, Capability::Reads].contains(it));
-    let lacks_only_etcd = lost.next() == Some(Capability::Coordination) && lost.next().is_none();
+    let lacks_only_coordination = lost.next() == Some(Capability::Coordination) && lost.next().is_none();
     let serves = |it: &CapabilityHealth| {
-        it.state != State::Lost || (lacks_only_etcd && it.service.as_ref().is_some_and(is_singleton))
+        it.state != State::Lost || (lacks_only_coordination && it.service.as_ref().is_some_and(is_singleton))
     };
 
     let writable = accepts_writes(cluster, evidence, &health);
@@ -86,7 +86,8 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
             Some(writable) if whole.capability == Capability::Database => writable,
             Some(false) if needs_writes(&components::foundation(cluster, whole.capability)) => false,
             _ => {
-                (serves(whole) || (lacks_only_etcd && !whole.parts.is_empty() && whole.parts.iter().all(serves)))
+                (serves(whole)
+                    || (lacks_only_coordination && !whole.parts.is_empty() && whole.parts.iter().all(serves)))
                     && inactive.iter().all(|service| service.capability != whole.capability)
             }
         };
@@ -138,11 +139,11 @@ fn health_of(seen: ClusterReports<'_>, evidence: &AgentEvidence<'_>) -> Health {
     health
 }
 
-/// The probe of an etcd member commits a write, so one that passes proves a quorum. Counting the failed ones would
-/// show a rolling restart as an outage, because the reports differ in age. Hosts without reports still count as
-/// failed: the passing result may be the outdated one.
-fn apply_proven_etcd_quorum(reports: &mut Reports, evidence: &AgentEvidence<'_>) {
-    let is_member = |report: &ProbeReport| report.component == "etcd" && report.name == "member";
+/// One etcd member whose probe passes proves a quorum. Counting the failed ones would show a rolling restart as an
+/// outage, because the reports differ in age. Hosts without reports still count as failed: the passing result may be
+/// the outdated one.
+fn apply_proven_quorum(reports: &mut Reports, evidence: &AgentEvidence<'_>) {
+    let is_member = components::probes_coordination_quorum;
     if evidence.reports.values().copied().flatten().any(|report| is_member(report) && report.ok) {
         for report in reports.values_mut().flatten().filter(|report| is_member(report) && !report.ok) {
             (report.ok, report.note) = (true, None);
@@ -174,8 +175,7 @@ fn accepts_writes(cluster: &Cluster, evidence: &AgentEvidence<'_>, health: &Heal
     let has_agentless_writer = evidence.failover_paused
         && evidence.writers.is_empty()
         && members.iter().any(|host| evidence.agentless.contains(&host.name));
-    // MaxScale also serves while the agents have elected no writer.
-    let has_writer = match components::uses_maxscale(cluster) {
+    let has_writer = match components::database_serves_without_election(cluster) {
         true => health.capabilities.iter().any(|it| it.capability == Capability::Database && it.state != State::Lost),
         false => members.iter().any(writes) || has_agentless_writer,
     };

@@ -17,7 +17,7 @@ use model::{Cluster, Host, HostName, Owner};
 use wire::engines::Image;
 use wire::relocation::HostMove;
 use wire::resource::Certificate;
-use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, UnitTrigger};
+use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, UnitEffect, UnitTrigger};
 
 use crate::component::*;
 use crate::shared::agent_config::Access;
@@ -272,6 +272,13 @@ impl FailureModel for EtcdCluster {
     }
 }
 
+const MEMBER_PROBE: &str = "member";
+
+/// Whether this is the probe of a member of the cluster's own etcd. It commits a write, so it passes only with a quorum.
+pub fn probes_coordination_quorum(report: &ProbeReport) -> bool {
+    report.component == crate::shared::ids::ETCD && report.name == MEMBER_PROBE
+}
+
 impl Monitoring for EtcdCluster {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let kind = ProbeKind::Etcd {
@@ -281,7 +288,7 @@ impl Monitoring for EtcdCluster {
             key: self.etcd.certificate("member.key"),
             members: self.etcd.members(cluster).iter().map(|h| h.name.to_string()).collect(),
         };
-        let member = probe(self.etcd.id(), "member", kind);
+        let member = probe(self.etcd.id(), MEMBER_PROBE, kind);
         vec![member, capacity::disk(self.etcd.id(), self.etcd.data_dir(cluster))]
     }
 

@@ -47,6 +47,11 @@ pub fn uses_maxscale(cluster: &Cluster) -> bool {
     maxscale_endpoint(cluster).is_some()
 }
 
+/// Whether clients can write while the agents have elected no writer. MaxScale chooses its own.
+pub fn serves_without_election(cluster: &Cluster) -> bool {
+    uses_maxscale(cluster)
+}
+
 pub fn maxscale_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
     cluster.endpoint(model::DATABASE).filter(|e| e.through == Some(BalancerKind::Maxscale))
 }
