@@ -18,7 +18,6 @@ use crate::history::write_reports::WriteReports;
 use crate::links::state::Links;
 use crate::network::state::Network;
 
-/// The name of the database's verdict.
 pub const DATABASE: &str = "database";
 /// The note code of a writer whose heartbeat is not acknowledged yet.
 pub const UNCONFIRMED: &str = "agent-unconfirmed";
@@ -66,7 +65,7 @@ impl Verdict {
     }
 }
 
-/// A replica's lag behind the current primary.
+/// A measurement of a replica's lag behind the current primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Following {
     pub lag: Duration,
@@ -132,7 +131,6 @@ impl Board {
         }
     }
 
-    /// Sets the cluster's name.
     #[must_use]
     pub fn with_cluster(self, cluster: &str) -> Self {
         Self { cluster: cluster.to_owned(), ..self }
@@ -164,7 +162,6 @@ impl Board {
         &self.cluster
     }
 
-    /// This host's name.
     pub fn host(&self) -> &str {
         &self.host
     }
@@ -184,7 +181,7 @@ impl Board {
         entries.insert(name, Entry { answer, at });
     }
 
-    /// The verdict; `None` when there is none of this name.
+    /// `None` if no result has been published under this name.
     pub fn verdict(&self, name: &str) -> Option<Verdict> {
         self.verdict_at(name, clock::now())
     }
@@ -209,8 +206,8 @@ impl Board {
         let starting = || self.is_configured(name).then(|| Verdict::failed(name, Note::new("agent-starting")));
         let mut verdict = self.election_verdict(name).or_else(|| self.verdict(name)).or_else(starting)?;
         let mut last_passed = self.last_passed.write().unwrap_or_else(PoisonError::into_inner);
-        let before = if verdict.ok { !last_passed.insert(name.to_owned()) } else { last_passed.remove(name) };
-        verdict.still = !verdict.ok && !before;
+        let passed_before = if verdict.ok { !last_passed.insert(name.to_owned()) } else { last_passed.remove(name) };
+        verdict.still = !verdict.ok && !passed_before;
         Some(verdict)
     }
 
@@ -238,7 +235,6 @@ impl Board {
         grant.as_ref().map(|grant| GrantReply::new(grant, clock::now()))
     }
 
-    /// Publishes this host's reachability report.
     pub fn set_reach_report(&self, report: ReachReport) {
         *self.reach_report.write().unwrap_or_else(PoisonError::into_inner) = Some((report, clock::now()));
     }
@@ -252,11 +248,11 @@ impl Board {
             .map(|(report, _)| report.clone())
     }
 
-    /// Adopts a list of the hosts in maintenance if it is newer. It is stored and passed on, so its source must be trusted.
+    /// Adopts a newer list of the hosts in maintenance. It is stored and forwarded, so its source must be trusted.
     pub fn adopt_maintenance(&self, list: Maintenance) {
-        let mut known = self.maintenance.write().unwrap_or_else(PoisonError::into_inner);
-        if list.changed_ms > known.changed_ms {
-            *known = list;
+        let mut current = self.maintenance.write().unwrap_or_else(PoisonError::into_inner);
+        if list.changed_ms > current.changed_ms {
+            *current = list;
         }
     }
 
@@ -272,12 +268,13 @@ impl Board {
         *self.galera.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The hosts with packet loss, an MTU black hole or a flapping link, possibly including this one. Always a minority.
+    /// The hosts with packet loss, an MTU black hole or a flapping link, which may include this host. Always a
+    /// minority.
     pub fn impaired_hosts(&self) -> BTreeSet<String> {
         self.network.report().impaired.into_keys().collect()
     }
 
-    /// Whether this host should keep a virtual IP that another host claims too. Not if it is the one that was cut off.
+    /// Whether this host should keep a virtual IP that another host also claims. False on a partition's minority side.
     fn is_incumbent(&self, election: &str) -> bool {
         let elections = self.elections.read().unwrap_or_else(PoisonError::into_inner);
         elections.get(election).is_some_and(|state| state.incumbent) && self.network.is_with_majority()
@@ -307,7 +304,7 @@ impl Board {
     /// `None` if this host has no such election.
     pub fn election_verdict(&self, election: &str) -> Option<Verdict> {
         let state = self.elections.read().unwrap_or_else(PoisonError::into_inner).get(election)?.clone();
-        let named = |verdict: Verdict| Verdict { verdict: election.to_owned(), ..verdict };
+        let with_election_name = |verdict: Verdict| Verdict { verdict: election.to_owned(), ..verdict };
         let failed = |note| Verdict::failed(election, note);
         if let Some(generation) = state.outdated {
             return Some(failed(wire::reach::outdated(election, generation)));
@@ -315,10 +312,10 @@ impl Board {
         if let Some(failure) = state.address.and_then(|address| self.links.failure_for(address)) {
             return Some(failed(failure));
         }
-        let Some(verdict) = self.verdict(&state.verdict).map(named) else {
-            let later = self.is_configured(&state.verdict);
-            let never = || Note::new("agent-not-here").with("verdict", &state.verdict);
-            return Some(failed(if later { Note::new("agent-starting") } else { never() }));
+        let Some(verdict) = self.verdict(&state.verdict).map(with_election_name) else {
+            let is_starting = self.is_configured(&state.verdict);
+            let not_configured = || Note::new("agent-not-here").with("verdict", &state.verdict);
+            return Some(failed(if is_starting { Note::new("agent-starting") } else { not_configured() }));
         };
         Some(match state.candidacy {
             _ if !verdict.ok => verdict,
@@ -333,10 +330,10 @@ impl Board {
         })
     }
 
-    /// The latest probe reports under a name, if they are no older than `age`.
-    pub fn reports(&self, name: &str, age: Duration) -> Vec<ProbeReport> {
+    /// The latest probe reports under a name, if they are no older than `max_age`.
+    pub fn reports(&self, name: &str, max_age: Duration) -> Vec<ProbeReport> {
         let entries = self.entries.read().unwrap_or_else(PoisonError::into_inner);
-        let recent = entries.get(name).filter(|e| clock::now().saturating_sub(e.at) <= age);
+        let recent = entries.get(name).filter(|e| clock::now().saturating_sub(e.at) <= max_age);
         recent.map(|e| e.answer.reports.clone()).unwrap_or_default()
     }
 
@@ -363,7 +360,7 @@ impl Entry {
 }
 
 fn code(answer: &Answer) -> Option<String> {
-    // Error texts can vary between rounds and are not compared, but a change of writer should be logged.
+    // Error texts can vary between rounds and are not compared, but a change of writer must be logged.
     answer.note.as_ref().map(|n| format!("{} {}", n.code, n.args.get("host").map_or("", String::as_str)))
 }
 
@@ -385,10 +382,10 @@ mod tests {
     }
 
     #[test]
-    fn still_marks_every_failure_except_the_first_after_a_pass() {
+    fn the_still_flag_is_set_on_every_failure_except_the_first_after_a_pass() {
         let board = Board::new("node1").with_verdicts(["gateway".to_owned()].into_iter());
         let still = || board.answer("gateway").unwrap().still;
-        assert!(still(), "before the first look");
+        assert!(still(), "before the first probe round");
         board.publish("gateway", Answer { ok: true, ..Answer::default() });
         assert!(!still());
         board.publish("gateway", Answer::default());
@@ -401,7 +398,7 @@ mod tests {
     fn a_host_is_eligible_while_it_is_healthy_and_reachable() {
         let board = Board::new("node1").with_verdicts(["gateway".to_owned()].into_iter());
         assert_eq!(board.election_verdict("vip-platform"), None);
-        let chosen = |candidacy, address: &str| {
+        let verdict_for = |candidacy, address: &str| {
             let state = ElectionGroupState {
                 verdict: "gateway".into(),
                 address: address.parse().ok(),
@@ -417,15 +414,15 @@ mod tests {
             (verdict.ok, verdict.note.map(|n| n.code).unwrap_or_default())
         };
         let starting = || (false, "agent-starting".to_owned());
-        assert_eq!(chosen(Candidacy::Eligible, ""), starting());
+        assert_eq!(verdict_for(Candidacy::Eligible, ""), starting());
         board.publish("gateway", Answer { ok: true, ..Answer::default() });
-        assert_eq!(chosen(Candidacy::Eligible, ""), (true, String::new()));
-        assert_eq!(chosen(Candidacy::Yields("node2".into()), ""), (false, "reach-yields".to_owned()));
+        assert_eq!(verdict_for(Candidacy::Eligible, ""), (true, String::new()));
+        assert_eq!(verdict_for(Candidacy::Yields("node2".into()), ""), (false, "reach-yields".to_owned()));
         assert_eq!(board.yield_note("vip-platform").unwrap().args["host"], "node2");
-        assert_eq!(chosen(Candidacy::Isolated, "192.0.2.1"), (false, "reach-isolated".to_owned()));
+        assert_eq!(verdict_for(Candidacy::Isolated, "192.0.2.1"), (false, "reach-isolated".to_owned()));
         // While the candidacy is unknown, the holder keeps the address.
-        assert_eq!(chosen(Candidacy::Unknown, "192.0.2.1"), starting());
-        assert_eq!(chosen(Candidacy::Unknown, "127.0.0.1"), (true, String::new()));
+        assert_eq!(verdict_for(Candidacy::Unknown, "192.0.2.1"), starting());
+        assert_eq!(verdict_for(Candidacy::Unknown, "127.0.0.1"), (true, String::new()));
         let (verdict, address) = ("gateway".to_owned(), "127.0.0.1".parse().ok());
         let state = ElectionGroupState {
             verdict,
@@ -441,7 +438,7 @@ mod tests {
         let verdict = board.election_verdict("vip-platform").unwrap();
         assert!(!verdict.ok && verdict.note.unwrap().code == "reach-outdated", "even if it holds the address");
         board.publish("gateway", Answer { note: Some(Note::new("http-silent")), ..Answer::default() });
-        assert_eq!(chosen(Candidacy::Eligible, ""), (false, "http-silent".to_owned()));
+        assert_eq!(verdict_for(Candidacy::Eligible, ""), (false, "http-silent".to_owned()));
     }
 
     #[test]

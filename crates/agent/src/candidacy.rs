@@ -10,10 +10,10 @@ pub enum Candidacy {
     /// No peer has reported since the agent started. The holder keeps the address. Other hosts wait briefly, because a
     /// firewall may be blocking the holder's advertisements.
     Unknown,
-    /// Since its start, the agent has received no report, but another host serves the address. That host cannot be
-    /// heard either, so keepalived would claim the address too. A replaced host that boots again is in this state.
+    /// The agent has received no report since its start, but another host serves the address. That host's
+    /// advertisements do not arrive either, so keepalived would claim the address too. A replaced host that boots again
+    /// is in this state.
     Isolated,
-    /// This host may be chosen.
     Eligible,
     /// This host yields to the named host.
     Yields(String),
@@ -35,8 +35,8 @@ pub struct ElectionGroupState {
     /// This host is in maintenance, which explains why it yields.
     pub maintenance: bool,
     pub handicap: Option<wire::reach::Degradation>,
-    /// It is the established holder of the address.
+    /// This host is the established holder of the address.
     pub incumbent: bool,
-    /// The member that takes over because the rows of this writer may differ.
+    /// The member that takes over because this writer's data may have diverged.
     pub successor: Option<String>,
 }

@@ -17,13 +17,12 @@ pub struct ProbeIntervals {
     failing: Duration,
 }
 
-/// For a verdict that is acted on at once, and whose recovery a client may be waiting for.
+/// Short, because these verdicts trigger failover and clients may be waiting for recovery.
 pub const VERDICT: ProbeIntervals =
     ProbeIntervals { passing: Duration::from_millis(500), failing: Duration::from_millis(200) };
-/// For a metric.
 pub const METRIC: ProbeIntervals =
     ProbeIntervals { passing: Duration::from_millis(1500), failing: Duration::from_millis(1500) };
-/// For a verdict without probes, which only has to stay fresh. Most hosts of a large cluster have no others.
+/// For a verdict without probes, which only has to stay fresh. Most hosts of a large cluster have only these.
 const IDLE: ProbeIntervals = ProbeIntervals { passing: Duration::from_secs(1), failing: Duration::from_secs(1) };
 
 /// Starts the probe thread. Without probes, the verdict always fails.
@@ -32,9 +31,9 @@ pub fn start(name: &'static str, probes: &[Probe], intervals: ProbeIntervals, bo
     let (mut rounds, board) = (Rounds::new(PROBER, probes), Arc::clone(board));
     worker::start(name, move || {
         loop {
-            let begun = Instant::now();
+            let started = Instant::now();
             let answer = evaluate(name, rounds.run());
-            let next = begun + if answer.ok { intervals.passing } else { intervals.failing };
+            let next = started + if answer.ok { intervals.passing } else { intervals.failing };
             board.publish(name, answer);
             std::thread::sleep(next.saturating_duration_since(Instant::now()));
         }
@@ -67,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn all_probes_must_pass() {
+    fn a_verdict_passes_only_if_all_its_probes_pass() {
         let evaluate = |reports: &[ProbeReport]| {
             let answer = evaluate("gateway", reports.to_vec());
             (answer.ok, answer.note.map(|n| n.code).unwrap_or_default())
@@ -75,7 +74,7 @@ mod tests {
         assert_eq!(evaluate(&[report(true, None)]), (true, String::new()));
         assert_eq!(evaluate(&[report(true, None), report(false, Some("http-silent"))]), (false, "http-silent".into()));
         assert_eq!(evaluate(&[report(true, Some("odd"))]), (true, "odd".into()));
-        // A verdict on something that this host does not have.
+        // This host does not run the component.
         assert_eq!(evaluate(&[]), (false, "agent-not-here".into()));
     }
 }

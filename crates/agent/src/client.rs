@@ -13,14 +13,14 @@ const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
 /// A verdict is a few hundred bytes.
 const MAX_BODY_BYTES: usize = 64 * 1024;
 
-/// An agent's status code and body.
+/// Returns the status code and the body.
 pub fn get(address: SocketAddr, path: &str) -> io::Result<(u16, String)> {
     let response =
         Get { address, host: "localhost", path, timeout: REQUEST_TIMEOUT, max_body: MAX_BODY_BYTES }.send()?;
     if response.truncated { Err(io::ErrorKind::InvalidData.into()) } else { Ok((response.status, response.body)) }
 }
 
-/// An agent's report, if that host has signed it for this request.
+/// Fetches an agent's report; `None` unless that host has signed it for this request.
 pub fn get_signed<T: DeserializeOwned>(agent: SocketAddr, route: &'static str) -> Option<T> {
     let challenge = Challenge::random(route);
     let (_, body) = get(agent, &challenge.path()).ok()?;

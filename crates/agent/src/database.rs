@@ -29,13 +29,13 @@ const PROBE_INTERVAL: Duration = Duration::from_millis(150);
 const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
 /// Timeouts are ignored for this long after the last reply, because one failed check closes all client sessions.
 const STALL_TOLERANCE: Duration = Duration::from_millis(1500);
-/// For the acknowledgement of a write. Shorter than the lease.
+/// How long to wait for a write's acknowledgement. Shorter than the lease.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Longer than Galera's own timeout of 30 s. A session that is abandoned earlier would stay open on the server.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(35);
 /// How long Galera may need to remove a failed member from its view. No heartbeat commits meanwhile.
 const VIEW_CHANGE_MS: u64 = 10_000;
-/// How the client library reports that nothing listens on the socket.
+/// The start of the client library's error message if nothing listens on the socket.
 const NO_SOCKET: &str = "Could not connect";
 /// How long a lost inconsistency vote is exported. The member may be repaired between two scrapes.
 const EVICTION_REPORTED: Duration = Duration::from_secs(300);
@@ -68,10 +68,10 @@ fn start_standalone(
     worker::start(DATABASE, move || {
         let mut connection = LazySession::new(PROBE_TIMEOUT);
         loop {
-            let since = Instant::now();
-            let seen = connection.with(&check).unwrap_or_else(|error| ProbeResult::bad(error.note()));
-            board.publish(DATABASE, checks::evaluate(DATABASE, vec![seen.into_report(&probe, since.elapsed())]));
-            std::thread::sleep(PROBE_INTERVAL.saturating_sub(since.elapsed()));
+            let started = Instant::now();
+            let result = connection.with(&check).unwrap_or_else(|error| ProbeResult::bad(error.note()));
+            board.publish(DATABASE, checks::evaluate(DATABASE, vec![result.into_report(&probe, started.elapsed())]));
+            std::thread::sleep(PROBE_INTERVAL.saturating_sub(started.elapsed()));
         }
     })
 }
@@ -81,8 +81,8 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
     let (request_tx, request_rx) = mpsc::channel();
     let (result_tx, result_rx) = mpsc::channel();
     let me = config.host.clone();
-    let heartbeats = Arc::clone(board);
-    worker::start("writer", move || execute_writes(&me, &request_rx, &result_tx, &heartbeats))?;
+    let writer_board = Arc::clone(board);
+    worker::start("writer", move || execute_writes(&me, &request_rx, &result_tx, &writer_board))?;
     let (check_catch_up, catch_up_results) = start_catch_up_checker()?;
     let mut grants = GrantClient::start(config)?;
     let (config, board) = (Arc::clone(config), Arc::clone(board));
@@ -98,7 +98,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
         let mut evicted_until = Duration::ZERO;
         let mut activity = Activity::default();
         loop {
-            let since = Instant::now();
+            let started = Instant::now();
             // Taken before the probe, so the result is at least this recent.
             let now = clock::now();
             let reading = connection.with(read_member);
@@ -108,8 +108,8 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             let mut member = member(now, &reading, &config.writers);
             let client_committed = reading.as_ref().is_ok_and(|(status, _)| activity.has_committed(status));
             member.sending = reading.as_ref().is_ok_and(|(status, _)| activity.is_sending(status, now));
-            let doubtful = host_database::galera::has_suspect_data();
-            if member.fitness != Fitness::Unfit && doubtful {
+            let has_suspect_data = host_database::galera::has_suspect_data();
+            if member.fitness != Fitness::Unfit && has_suspect_data {
                 member.fitness = Fitness::Doubtful;
             }
             member.granted = grants.latest();
@@ -118,8 +118,8 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             }
             // The host yields if load balancers on other hosts cannot reach it, or if it is in maintenance.
             let is_paused = host_system::pause::current().is_some();
-            let yields = board.yield_note(reach::WRITER).filter(|_| !is_paused);
-            member.must_yield = yields.is_some();
+            let yield_note = board.yield_note(reach::WRITER).filter(|_| !is_paused);
+            member.must_yield = yield_note.is_some();
             let decision = election.step(&member);
             match decision.action {
                 Some(Action::Claim { .. }) if is_paused => election.record_outcome(Outcome::Refused),
@@ -130,17 +130,19 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
                 let _ = check_catch_up.send(());
             }
             if let Some(epoch) = decision.request_grants {
-                // The member that Galera is about to remove grants nothing. Clients must stay connected all the same.
-                let may_be_changing = !member.backlog && canary.age(now) < VIEW_CHANGE_MS;
+                // The member that Galera is about to remove grants nothing. Clients must still stay connected.
+                let may_be_changing_view = !member.backlog && canary.age(now) < VIEW_CHANGE_MS;
                 let minority = reading.as_ref().map_or(0, |(status, _)| status.size.saturating_sub(1) / 2);
-                grants.request_grants(epoch, &member.view, if may_be_changing { minority } else { 0 }, now);
+                grants.request_grants(epoch, &member.view, if may_be_changing_view { minority } else { 0 }, now);
             }
             board.set_grant(decision.grant.clone());
             changes.observe(member.row.as_ref());
             // A slow heartbeat can commit after its session has timed out.
-            let has_beaten = canary.observe(now, member.row.as_ref());
+            let heartbeat_committed = canary.observe(now, member.row.as_ref());
             // A lock on the heartbeat's own table does not stop clients.
-            if (has_beaten || (client_committed && now >= canary.at + LATE_HEARTBEAT_AGE)) && decision.is_writer() {
+            if (heartbeat_committed || (client_committed && now >= canary.at + LATE_HEARTBEAT_AGE))
+                && decision.is_writer()
+            {
                 board.writes.heartbeat_committed();
             }
             if let Some(row) = member.row.as_ref().filter(|_| now >= canary.at + LATE_HEARTBEAT_AGE) {
@@ -151,14 +153,14 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
                 last_listening.clone_from(&invocation);
             }
             let is_starting = invocation.is_some() && invocation != last_listening;
-            let seen = match &reading {
+            let probe_result = match &reading {
                 Ok((status, _)) => status.probe_result(members),
                 Err(error) => host_database::galera::unresponsive_result(error, is_starting),
             };
             if let Some(cause) = reading.as_ref().ok().and_then(|(status, _)| delay_cause(status, canary.age(now))) {
                 board.writes.blocked_by(cause);
             }
-            let mut answer = answer(&decision, &seen, &reading);
+            let mut answer = answer(&decision, &probe_result, &reading);
             answer.gauges = gauges(&config.host, &reading, changes.count);
             answer.gauges.insert("quorate_canary_age_milliseconds", canary.age(now));
             if reading.as_ref().is_ok_and(|(status, _)| status.is_inconsistent()) {
@@ -166,15 +168,15 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             }
             answer.gauges.insert("quorate_galera_inconsistent", u64::from(now < evicted_until));
             answer.gauges.insert("quorate_galera_diverged", u64::from(host_database::galera::may_differ()));
-            answer.gauges.insert("quorate_galera_avoided", u64::from(doubtful));
+            answer.gauges.insert("quorate_galera_avoided", u64::from(has_suspect_data));
             answer.gauges.insert("quorate_galera_unsafe", u64::from(read_only || safeguards::hazard().is_some()));
-            answer.note = yields.or(answer.note);
-            answer.reports = vec![seen.into_report(&probe, since.elapsed())];
+            answer.note = yield_note.or(answer.note);
+            answer.reports = vec![probe_result.into_report(&probe, started.elapsed())];
             board.publish_at(DATABASE, answer, now);
             read_only = reading.is_ok() && connection.with(Session::writable) == Ok(false);
-            board.set_galera(GaleraState { doubtful, read_only });
+            board.set_galera(GaleraState { doubtful: has_suspect_data, read_only });
             // A completed write starts the next round at once, because the verdict may depend on it.
-            if let Ok(outcome) = result_rx.recv_timeout(PROBE_INTERVAL.saturating_sub(since.elapsed())) {
+            if let Ok(outcome) = result_rx.recv_timeout(PROBE_INTERVAL.saturating_sub(started.elapsed())) {
                 election.record_outcome(outcome);
             }
         }
@@ -231,7 +233,7 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
     }
 }
 
-/// The view's members by name. Galera lists where each is reached; an arbitrator without data has an empty entry.
+/// Maps the addresses in `wsrep_incoming_addresses` to host names. An arbitrator has an empty entry.
 fn view(incoming: &str, writers: &[Candidate]) -> View {
     let mut view = View::default();
     for entry in incoming.split(',').map(str::trim).filter(|e| !e.is_empty()) {
@@ -248,10 +250,10 @@ fn view(incoming: &str, writers: &[Candidate]) -> View {
     view
 }
 
-fn answer(decision: &Decision, seen: &ProbeResult, reading: &Reading) -> Answer {
+fn answer(decision: &Decision, probe_result: &ProbeResult, reading: &Reading) -> Answer {
     let note = match &decision.reason {
         // A writer in a degraded cluster passes with a warning. For an unfit member, the probe's note has the cause.
-        Reason::Writer | Reason::Unfit | Reason::Yielding => seen.note.clone(),
+        Reason::Writer | Reason::Unfit | Reason::Yielding => probe_result.note.clone(),
         Reason::NoRow => Some(match reading {
             Ok((_, Err(error))) => error.note(),
             _ => Note::new("database-no-table"),
@@ -295,7 +297,8 @@ struct Activity {
 }
 
 impl Activity {
-    /// Whether this is a timeout so soon after an answer that the last verdict can stand. Its lease still bounds it.
+    /// Whether this is a timeout so soon after a reply that the last verdict remains valid, at most until its lease
+    /// expires.
     fn tolerates(&self, reading: &Reading, now: Duration) -> bool {
         reading.as_ref().is_err_and(SessionError::is_timeout)
             && self.last.as_ref().is_some_and(|(_, at)| now < *at + STALL_TOLERANCE)
@@ -317,7 +320,6 @@ impl Activity {
     }
 }
 
-/// Counts the changes of the writer.
 #[derive(Default)]
 struct WriterChanges {
     last: Option<String>,
@@ -361,9 +363,9 @@ fn execute_writes(me: &str, request_rx: &mpsc::Receiver<Action>, result_tx: &mps
     let (mut connection, mut last_commit) = (LazySession::new(WRITE_TIMEOUT), None::<Instant>);
     for action in request_rx {
         let written = connection.with(|session| {
-            // A former writer that is bootstrapped by hand still finds its own name in the row.
-            let is_new = last_commit.is_none_or(|at| at.elapsed() > LEASE);
-            if is_new && split_brain::find_rival(session).is_some() {
+            // A former writer that is bootstrapped manually still finds its own name in the row.
+            let is_new_lease = last_commit.is_none_or(|at| at.elapsed() > LEASE);
+            if is_new_lease && split_brain::find_rival(session).is_some() {
                 return Ok(false);
             }
             writer::prepare(session)?;
@@ -419,7 +421,7 @@ mod tests {
     }
 
     #[test]
-    fn galeras_addresses_are_mapped_to_hosts() {
+    fn galera_incoming_addresses_are_mapped_to_hosts() {
         let view = |incoming: &str| {
             let view = view(incoming, &writers());
             (view.hosts.join(""), view.unknown_members)

@@ -16,7 +16,7 @@ use crate::{Error, client, worker};
 pub const ROUTE: &str = "/grant";
 
 const REQUEST_INTERVAL: Duration = Duration::from_millis(300);
-/// For each answer beyond those that are needed. The lease would end during a full timeout.
+/// The timeout for each optional reply. The lease would expire during a full timeout.
 const EXTRA_REPLY_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// The reply at `/grant`. It carries a duration instead of a time, because the hosts' clocks differ.
@@ -54,11 +54,11 @@ impl GrantClient {
         Ok(Self { me: config.host.clone(), agents, request_tx, result_rx, last_request: None, granted: None })
     }
 
-    /// Requests grants from the members of the view, unless it has an unknown member. `excused` of them need not grant.
-    pub fn request_grants(&mut self, epoch: u64, view: &View, excused: usize, now: Duration) {
+    /// Requests grants from the members of the view, unless one is unknown. Up to `optional` replies may be missing.
+    pub fn request_grants(&mut self, epoch: u64, view: &View, optional: usize, now: Duration) {
         if view.unknown_members == 0 {
             let agents: Vec<_> = view.hosts.iter().filter_map(|h| self.agents.get(h)).copied().collect();
-            let needed = agents.len().saturating_sub(excused);
+            let needed = agents.len().saturating_sub(optional);
             self.send(GrantRequest { writer: self.me.clone(), epoch, needed, agents }, now);
         }
     }
@@ -110,7 +110,7 @@ fn start_requester() -> Result<(mpsc::Sender<GrantRequest>, mpsc::Receiver<Optio
     Ok((request_tx, result_rx))
 }
 
-/// A grant extends the writer's lease, so only a signed one counts.
+/// A grant extends the writer's lease, so it must be signed.
 fn fetch(agent: SocketAddr) -> Option<GrantReply> {
     client::get_signed(agent, ROUTE)
 }
@@ -128,9 +128,9 @@ fn fetch_all(agents: &[SocketAddr], needed: usize) -> Vec<GrantReply> {
 /// The shortest grant, if there are at least `needed` and all are for this writer and epoch. A writer without peers
 /// gets a full lease, because a member that joins now waits longer than that before it claims.
 fn shortest_grant(me: &str, epoch: u64, replies: &[GrantReply], needed: usize) -> Option<Duration> {
-    let all = replies.len() >= needed && replies.iter().all(|t| t.host == me && t.epoch == epoch);
-    let shortest = replies.iter().map(|t| Duration::from_millis(t.for_ms)).min();
-    all.then(|| shortest.unwrap_or(LEASE))
+    let is_valid = replies.len() >= needed && replies.iter().all(|reply| reply.host == me && reply.epoch == epoch);
+    let shortest = replies.iter().map(|reply| Duration::from_millis(reply.for_ms)).min();
+    is_valid.then(|| shortest.unwrap_or(LEASE))
 }
 
 #[cfg(test)]
@@ -157,14 +157,15 @@ mod tests {
     }
 
     #[test]
-    fn a_member_that_was_excused_still_counts_if_it_answers() {
+    fn an_optional_reply_can_shorten_or_invalidate_the_grant() {
         assert_eq!(shortest_grant("a", 3, &[reply("a", 3, 2000), reply("a", 3, 0)], 1), Some(Duration::ZERO));
         assert_eq!(shortest_grant("a", 3, &[reply("a", 3, 2000), reply("b", 4, 900)], 1), None);
     }
 
     #[test]
-    fn the_shortest_grant_counts_if_all_name_the_same_writer_and_epoch() {
-        let shortest_grant = |replies: &[GrantReply], of| shortest_grant("a", 3, replies, of).map(|t| t.as_millis());
+    fn the_shortest_grant_applies_if_all_replies_match_the_writer_and_epoch() {
+        let shortest_grant =
+            |replies: &[GrantReply], needed| shortest_grant("a", 3, replies, needed).map(|t| t.as_millis());
         assert_eq!(shortest_grant(&[reply("a", 3, 2000), reply("a", 3, 900)], 2), Some(900));
         assert_eq!(shortest_grant(&[reply("a", 3, 2000)], 2), None);
         assert_eq!(shortest_grant(&[reply("a", 3, 2000), reply("a", 4, 900)], 2), None);
@@ -173,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reply_subtracts_the_time_that_load_balancers_need() {
+    fn a_grant_reply_subtracts_the_load_balancer_delay() {
         let grant = Grant { host: "a".into(), epoch: 1, until: Duration::from_secs(14) };
         assert_eq!(GrantReply::new(&grant, Duration::from_secs(11)), reply("a", 1, 1500));
         assert_eq!(GrantReply::new(&grant, Duration::from_secs(13)), reply("a", 1, 0));

@@ -18,10 +18,10 @@ impl LazySession {
         &mut self,
         work: impl FnOnce(&mut Session) -> Result<T, SessionError>,
     ) -> Result<T, SessionError> {
-        let done = work(Session::reuse_or_open(&mut self.session, self.timeout)?);
-        if matches!(done, Err(SessionError::Unresponsive(_))) {
+        let result = work(Session::reuse_or_open(&mut self.session, self.timeout)?);
+        if matches!(result, Err(SessionError::Unresponsive(_))) {
             self.session = None;
         }
-        done
+        result
     }
 }

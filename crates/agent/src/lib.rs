@@ -3,7 +3,8 @@
 //!
 //! Background threads (`database`, `checks`) run the probes and publish the results on the [`board`]. The [`server`]
 //! only reads the board, and a stale result fails the check. [`election`] elects the Galera writer, without I/O.
-//! [`ask`] is the client for keepalived's scripts. `history` records events, and failover does not depend on it.
+//! [`query_verdict`] is the client for keepalived's scripts. `history` records events, and failover does not depend on
+//! it.
 
 mod board;
 mod candidacy;

@@ -1,6 +1,7 @@
-//! Keeps the list of hosts in maintenance the same on the board and on disk.
+//! Synchronises the list of hosts in maintenance between the board and the disk.
 //!
-//! The operator's changes arrive on disk. Those that this host has missed arrive on the board, with the recorders' polls.
+//! The operator's changes are written to disk. Changes that this host has missed reach the board through the recorders'
+//! polls.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,7 +11,7 @@ use host_system::maintenance::{current_list, save_learned};
 use crate::board::Board;
 use crate::{Error, worker};
 
-/// Well within the time that a drain allows for the gateways to notice.
+/// Much shorter than the time that a drain waits for the gateways to react.
 const INTERVAL: Duration = Duration::from_millis(400);
 
 pub fn start(board: &Arc<Board>) -> Result<(), Error> {

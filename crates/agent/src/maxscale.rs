@@ -1,10 +1,10 @@
-//! Keeps the local MaxScale in step with the writer election.
+//! Keeps the local MaxScale in sync with the writer election.
 
 use std::time::Duration;
 
 use crate::{Config, Error, worker};
 
-/// As often as HAProxy checks the members' agents.
+/// The same interval as HAProxy's health checks.
 const INTERVAL: Duration = Duration::from_millis(500);
 
 pub fn start(config: &Config) -> Result<(), Error> {

@@ -1,4 +1,4 @@
-//! The board in Prometheus' text format.
+//! Renders the cached health check results as Prometheus metrics.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -14,15 +14,14 @@ use crate::board::{Answer, Board};
 /// The age at which a result is stale, in milliseconds. It is several times the duration of the slowest probe round.
 pub const STALE_MS: u64 = 10_000;
 
-/// Forgotten maintenance suppresses alerts for at most this long.
+/// A host in maintenance suppresses alerts for at most this long, in case the operator forgets to end it.
 const MAINTENANCE_LIMIT_MS: i64 = 24 * 3600 * 1000;
 
-/// Renders all metrics.
 pub fn render(board: &Board) -> String {
     let all = board.all();
     let fresh: Vec<&Answer> =
-        all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS).map(|(_, _, answer)| answer).collect();
-    let reports: Vec<&ProbeReport> = fresh.iter().flat_map(|answer| &answer.reports).collect();
+        all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS).map(|(_, _, round)| round).collect();
+    let reports: Vec<&ProbeReport> = fresh.iter().flat_map(|round| &round.reports).collect();
     let mut text = String::new();
     write_header(&mut text, "quorate_agent_info", "Host name and version of the agent.", "gauge");
     let labels = [("host", board.host()), ("version", env!("CARGO_PKG_VERSION"))];
@@ -35,8 +34,9 @@ pub fn render(board: &Board) -> String {
     for (name, verdict, _) in &all {
         write_sample(&mut text, "quorate_verdict_age_milliseconds", &[("name", name)], verdict.age_ms);
     }
-    let awaited = all.iter().flat_map(|(_, _, answer)| &answer.reports).filter(|r| r.readings.contains_key(AWAITED));
-    for (index, report) in awaited.enumerate() {
+    let not_installed =
+        all.iter().flat_map(|(_, _, round)| &round.reports).filter(|r| r.readings.contains_key(AWAITED));
+    for (index, report) in not_installed.enumerate() {
         if index == 0 {
             write_header(
                 &mut text,
@@ -56,14 +56,14 @@ pub fn render(board: &Board) -> String {
         [("quorate_probe_ok", "Whether the probe succeeded."), ("quorate_probe_milliseconds", "How long a probe took.")]
     {
         write_header(&mut text, metric, help, "gauge");
-        for (_, verdict, answer) in &all {
+        for (_, verdict, round) in &all {
             // A probe that could not resolve its name has not tested the endpoint.
-            let tried =
+            let was_tested =
                 |r: &&wire::ProbeReport| r.note.as_ref().is_none_or(|note| note.code != wire::balancer::UNRESOLVED);
-            for report in answer.reports.iter().filter(tried) {
+            for report in round.reports.iter().filter(was_tested) {
                 // A stale result must not look healthy.
-                let works = report.ok && verdict.age_ms <= STALE_MS;
-                let value = if metric == "quorate_probe_ok" { u64::from(works) } else { report.took_ms };
+                let is_healthy = report.ok && verdict.age_ms <= STALE_MS;
+                let value = if metric == "quorate_probe_ok" { u64::from(is_healthy) } else { report.took_ms };
                 write_sample(&mut text, metric, &[("component", &report.component), ("name", &report.name)], value);
             }
         }
@@ -72,8 +72,9 @@ pub fn render(board: &Board) -> String {
             write_sample(&mut text, metric, &[("component", "agent"), ("name", "answers")], 1);
         }
     }
-    let waiting = |m: &MaintenanceEntry| m.quiet && host_system::clock::now_ms() - m.since_ms < MAINTENANCE_LIMIT_MS;
-    for (index, host) in board.maintenance().hosts.into_iter().filter(waiting).map(|m| m.host).enumerate() {
+    let suppresses_alerts =
+        |m: &MaintenanceEntry| m.quiet && host_system::clock::now_ms() - m.since_ms < MAINTENANCE_LIMIT_MS;
+    for (index, host) in board.maintenance().hosts.into_iter().filter(suppresses_alerts).map(|m| m.host).enumerate() {
         if index == 0 {
             write_header(
                 &mut text,
@@ -85,7 +86,7 @@ pub fn render(board: &Board) -> String {
         write_sample(&mut text, "quorate_maintenance", &[("host", &host)], 1);
     }
     for &Gauge { name: metric, help, kind } in components::all().iter().flat_map(|c| c.descriptor().gauges) {
-        let Some(value) = fresh.iter().find_map(|answer| answer.gauges.get(metric)) else { continue };
+        let Some(value) = fresh.iter().find_map(|round| round.gauges.get(metric)) else { continue };
         write_header(&mut text, metric, help, kind);
         write_sample(&mut text, metric, &[], *value);
     }
@@ -112,7 +113,7 @@ fn add_cluster_label(text: &str, cluster: &str) -> String {
     labelled
 }
 
-/// The metric name, help text and reading of the metrics that any component's probes can supply.
+/// The name, help text and reading key of each metric that any component's probes can supply.
 const COMMON_METRICS: [(&str, &str, &str); 7] = [
     (pause::METRIC, "Whether automatic database failover is paused.", pause::PAUSED),
     ("quorate_disk_size_bytes", "Size of the filesystem on which a component keeps its data.", "diskSize"),
@@ -124,10 +125,11 @@ const COMMON_METRICS: [(&str, &str, &str); 7] = [
 ];
 
 /// Exports the probes' readings: the common metrics, and those that components declare.
-fn write_readings(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
+fn write_readings(text: &mut String, reports: &[&ProbeReport], component_metrics: &[Metric]) {
     let common = COMMON_METRICS.iter().map(|(metric, help, reading)| (None, *metric, *help, *reading));
-    let own = own.iter().map(|m| (Some(&m.component), m.name.as_str(), m.help.as_str(), m.reading.as_str()));
-    for (component, metric, help, reading) in common.chain(own) {
+    let component_metrics =
+        component_metrics.iter().map(|m| (Some(&m.component), m.name.as_str(), m.help.as_str(), m.reading.as_str()));
+    for (component, metric, help, reading) in common.chain(component_metrics) {
         let read = |r: &&ProbeReport| {
             component.is_none_or(|c| *c == r.component).then_some(())?;
             Some((r.component.clone(), r.number::<u64>(reading)?))
@@ -146,7 +148,7 @@ fn write_readings(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
     }
 }
 
-/// Conditions that `status` reports although the probes pass.
+/// Exports the warnings of passing probes, and whether each singleton service has a running instance.
 fn write_conditions(text: &mut String, reports: &[&ProbeReport]) {
     let passed = reports.iter().filter(|r| r.ok && r.component != "endpoint");
     let metric = "quorate_probe_warning";
@@ -179,7 +181,7 @@ fn write_galera_group(text: &mut String, reports: &[&ProbeReport]) {
     }
 }
 
-/// Labelled by address, not by endpoint: while an endpoint moves, hosts disagree about which address it has.
+/// Labelled by address, because hosts disagree about an endpoint's address while that address is being changed.
 fn write_virtual_ips(text: &mut String, reports: &[&ProbeReport]) {
     let reports = reports.iter().filter(|r| r.name.starts_with("holds-"));
     let held: BTreeMap<_, _> =
@@ -213,7 +215,7 @@ mod tests {
     use crate::clock;
 
     #[test]
-    fn the_board_is_rendered_in_prometheus_format() {
+    fn health_results_are_rendered_in_prometheus_format() {
         let board = Board::new("node1");
         let report = ProbeReport {
             component: "galera".into(),
@@ -312,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn every_sample_names_its_cluster() {
+    fn every_sample_has_a_cluster_label() {
         let board = Board::new("node1").with_cluster("demo");
         let gauges = [("quorate_galera_cluster_size", 3)].into();
         board.publish("database", Answer { ok: true, gauges, ..Answer::default() });
@@ -335,14 +337,14 @@ mod tests {
             readings: [("uuid".to_owned(), "u".to_owned())].into(),
             took_ms: 7,
         };
-        let answer =
+        let round =
             Answer { reports: vec![report], gauges: [("quorate_galera_primary", 1)].into(), ..Answer::default() };
-        board.publish("database", answer.clone());
+        board.publish("database", round.clone());
         let ok = "quorate_probe_ok{component=\"galera\",name=\"member\"}";
         let group = "quorate_galera_group{uuid=\"u\"} 1";
         let text = render(&board);
         assert!(text.contains(&format!("{ok} 1\n")) && text.contains(group), "{text}");
-        board.publish_at("database", answer, clock::now().saturating_sub(Duration::from_secs(11)));
+        board.publish_at("database", round, clock::now().saturating_sub(Duration::from_secs(11)));
         let text = render(&board);
         assert!(text.contains(&format!("{ok} 0\n")), "{text}");
         assert!(!text.contains(group) && !text.contains("quorate_galera_primary"), "{text}");

@@ -1,4 +1,4 @@
-//! The agent's port stays open while the agent is restarted: systemd keeps the socket in its file descriptor store.
+//! Keeps the agent's port open across restarts, by storing the socket in systemd's file descriptor store.
 //!
 //! HAProxy closes a server's sessions after two refused checks, which takes 0.2 s. It waits ten times as long for a
 //! reply. When the unit is stopped, systemd closes the socket.
@@ -15,7 +15,7 @@ const NAME: &str = "port";
 /// it changes the environment, and child processes would inherit the socket.
 pub fn inherited(address: SocketAddr) -> Option<TcpListener> {
     let listener = ListenFd::from_env().take_tcp_listener(0).ok()??;
-    if listener.local_addr().is_ok_and(|own| own == address) && listener.set_nonblocking(true).is_ok() {
+    if listener.local_addr().is_ok_and(|bound| bound == address) && listener.set_nonblocking(true).is_ok() {
         return Some(listener);
     }
     let _ = sd_notify::notify(&[NotifyState::FdStoreRemove, NotifyState::FdName(NAME)]);

@@ -29,7 +29,7 @@ const SQL_TIMEOUT: Duration = Duration::from_secs(5);
 const MAX_LOCK_WAIT: Duration = Duration::from_secs(5);
 /// A longer flush counts as several stalls, and the observations continue meanwhile.
 const MAX_FLUSH_WAIT: Duration = Duration::from_secs(1);
-/// For each peer. The requests cross the faulty link.
+/// Attempts per peer, because the requests cross the faulty link.
 const ATTEMPTS: usize = 2;
 
 pub fn start(host: String) -> Result<(), Error> {
@@ -58,7 +58,7 @@ pub fn start(host: String) -> Result<(), Error> {
 
 struct Monitor {
     host: String,
-    /// The server's position, and when it last changed.
+    /// The last committed sequence number, and when it last changed.
     last_commit: (Option<u64>, Duration),
     connection: LazySession,
     /// Identifies the server process.
@@ -66,31 +66,32 @@ struct Monitor {
     quarantine: Quarantine,
     /// Whether the server is isolated; `None` if that is unknown.
     applied: Option<bool>,
-    /// The history has the start of the current quarantine.
+    /// Whether the start of the current quarantine is recorded in the history.
     recorded: bool,
-    /// The test of the disk that is still in progress.
+    /// The disk flush test in progress.
     flush: Option<mpsc::Receiver<()>>,
     /// The applier is blocked by a full disk.
     waits_for_space: bool,
     view: Vec<String>,
-    /// The last verdict on this host's link, and its time. Requests over a faulty link often fail.
+    /// The last reported impairment of this host's link, and its time. Cached, because requests over that link often
+    /// fail.
     reported_impairment: Option<(Impairment, Duration)>,
 }
 
 impl Monitor {
     fn step(&mut self) -> Result<(), host_system::Error> {
-        let seen = self.observe();
+        let observation = self.observe();
         let invocation = systemd::invocation(UNIT);
         if invocation != self.invocation {
             (self.invocation, self.quarantine, self.applied) = (invocation, Quarantine::default(), Some(false));
             return Ok(());
         }
-        let condition = self.quarantine.observe(&seen);
+        let condition = self.quarantine.observe(&observation);
         self.publish(condition)?;
-        self.quarantine.decide(&seen, || peers().into_iter().map(|peer| peer.condition).collect());
+        self.quarantine.decide(&observation, || peers().into_iter().map(|peer| peer.condition).collect());
         let isolated = self.quarantine.is_isolated();
-        if self.applied != Some(isolated) && seen.standing != MemberStatus::Unknown {
-            tracing::info!(isolated, ?seen, "changing this member's isolation");
+        if self.applied != Some(isolated) && observation.standing != MemberStatus::Unknown {
+            tracing::info!(isolated, seen = ?observation, "changing this member's isolation");
             // Published first, so that a restarted daemon does not leave the server isolated.
             self.applied = None;
             self.publish(condition)?;
@@ -129,7 +130,7 @@ impl Monitor {
         } else {
             is_locked.then(|| Note::new("galera-applier-locked"))
         };
-        // The writer's disk may be busy with the very transaction that the others wait for.
+        // The writer's disk may be busy with the transaction that the other members wait for.
         let tests_disk = may_block && (self.quarantine.is_isolated() || self.is_standby());
         let delay = if tests_disk { delay.max(self.flush_delay()) } else { delay };
         Observation {
@@ -152,7 +153,7 @@ impl Monitor {
         self.reported_impairment.map(|(impairment, _)| impairment)
     }
 
-    /// A server whose disk is slow or hung still answers, but applies nothing.
+    /// Measures the disk's latency. A server with a slow or hung disk still responds, but applies nothing.
     fn flush_delay(&mut self) -> Duration {
         let started = clock::now();
         let flush = self.flush.take().unwrap_or_else(|| {

@@ -30,7 +30,7 @@ use crate::replication::verifier::Verifier;
 use crate::{Error, clock, quarantine, split_brain, worker};
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(2);
-/// For all etcd requests of one round together.
+/// Shared by all etcd requests of one round.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// The lease of a report, in seconds. It covers several rounds. It may expire during a recovery action, which only
 /// causes a delay.
@@ -39,7 +39,7 @@ const REPORT_TTL: u64 = 15;
 const LOCK_TTL: u64 = 120;
 /// For a reply from the local server, or a connection to a peer.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
-/// Between two checks that the member replicates its writes.
+/// How often the member is checked for writes that bypass replication.
 const BYPASS_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 /// For a scan of all table definitions.
 const SCAN_TIMEOUT: Duration = Duration::from_secs(300);
@@ -48,7 +48,6 @@ const SCAN_PAUSE_FACTOR: u32 = 100;
 const REPORTS: &str = "quorate/galera/member/";
 const LOCK: &str = "quorate/galera/lead";
 
-/// Why a round failed.
 #[derive(Debug, thiserror::Error)]
 enum RoundError {
     #[error("etcd: {0}")]
@@ -73,7 +72,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     };
     let writer_epoch = WriterEpoch::default();
     events::start(Arc::clone(&writer_epoch), host_database::replication::hand_over)?;
-    // Here and not in the agent, which has no access to application data.
+    // This runs here because the agent has no access to application data.
     Verifier::start(|| Some(galera::verify(&|| false)))?;
     quarantine::start(recovery.config.host.clone())?;
     let host = recovery.config.host.clone();
@@ -90,7 +89,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     }
 }
 
-/// The tasks that must not wait for etcd.
+/// Runs the periodic checks and repairs that must not wait for etcd.
 fn upkeep(host: &str) {
     let (mut cached_session, mut last_row, mut was_blocked) = (None, None, false);
     let (mut last_epoch, mut was_missing, mut split) = (None, false, SplitDetector::default());
@@ -98,7 +97,7 @@ fn upkeep(host: &str) {
         std::thread::sleep(ROUND_INTERVAL / 2);
         let Ok(session) = Session::reuse_or_open(&mut cached_session, REQUEST_TIMEOUT) else { continue };
         let (row, is_paused) = (galera::writer::read(session), pause::current().is_some());
-        // A dump that is being loaded drops the table only for a moment.
+        // Loading a dump drops the table briefly, so it must be missing twice in a row.
         let is_missing = galera::writer::is_missing(&row);
         let is_lost = std::mem::replace(&mut was_missing, is_missing) && is_missing && !is_paused;
         let row = row.ok().flatten();
@@ -137,7 +136,8 @@ fn repair_log_files(session: &mut Session) -> Result<(), host_system::Error> {
     if log_files::need_repair(data) { Ok(log_files::repair(session, data, "galera")?) } else { Ok(()) }
 }
 
-/// Notices a failed binary log or a disabled provider. On its own thread, because no commit is replicated meanwhile.
+/// Detects a failed binary log or a disabled wsrep provider. It has its own thread, because commits are not replicated
+/// until it reacts.
 fn watch_for_bypass() {
     let (mut cached_session, mut guard) = (None, galera::failed_log::LogGuard::default());
     loop {
@@ -166,7 +166,7 @@ fn scan_for_hazards() {
             Ok(Err(error)) => tracing::warn!(%error, "cannot check the binary log and the tables' engines"),
             Err(_) => {}
         }
-        // The advice to restart the server must not outlast that restart.
+        // After a log failure, scan often, so that the advice to restart the server is cleared soon after the restart.
         let pause = (started.elapsed() * SCAN_PAUSE_FACTOR).clamp(5 * ROUND_INTERVAL, SCAN_TIMEOUT);
         std::thread::sleep(if has_log_failed { ROUND_INTERVAL / 4 } else { pause });
     }
@@ -200,22 +200,22 @@ struct Recovery {
 
 impl Recovery {
     fn run_round(&mut self) {
-        let doing = galera::current_activity();
-        let forced = self.force_stuck_stop(&doing);
-        let own = self.report(doing);
-        let note = match forced.and_then(|()| self.step(&own)) {
+        let activity = galera::current_activity();
+        let forced = self.force_stuck_stop(&activity);
+        let own_report = self.report(activity);
+        let note = match forced.and_then(|()| self.step(&own_report)) {
             Ok(note) => note,
             Err(RoundError::Etcd(error)) => {
                 // Reconnect: the connection may be broken, or the certificates may have been renewed.
                 self.client = None;
                 self.published = None;
                 let error = Note::new("galera-recovery-no-etcd").with("error", error);
-                (own.state != State::Primary && own.lasting).then_some(error)
+                (own_report.state != State::Primary && own_report.lasting).then_some(error)
             }
             Err(RoundError::Host(error)) => Some(Note::new("galera-recovery-failed").with("error", error)),
         };
         if note != self.last_note {
-            tracing::info!(word = note.as_ref().map(ToString::to_string), state = ?own.state, "recovery state changed");
+            tracing::info!(word = note.as_ref().map(ToString::to_string), state = ?own_report.state, "recovery state changed");
         }
         if let Err(error) = galera::publish_blocked_note(note.as_ref()) {
             tracing::warn!(%error, "cannot publish this member's recovery state");
@@ -223,8 +223,8 @@ impl Recovery {
         self.last_note = note;
     }
 
-    fn force_stuck_stop(&mut self, doing: &MemberActivity) -> Result<(), RoundError> {
-        let leaving = if let MemberActivity::Leaves(written) = doing { Some(*written) } else { None };
+    fn force_stuck_stop(&mut self, activity: &MemberActivity) -> Result<(), RoundError> {
+        let leaving = if let MemberActivity::Leaves(written) = activity { Some(*written) } else { None };
         if self.shutdown.is_stuck(leaving, pause::current().is_some(), clock::now()) {
             record_repair(Some("galera"), Note::new("history-galera-stop-forced"));
             galera::force_stop()?;
@@ -232,14 +232,13 @@ impl Recovery {
         Ok(())
     }
 
-    /// Builds this member's current report.
-    fn report(&mut self, doing: MemberActivity) -> Report {
+    fn report(&mut self, activity: MemberActivity) -> Report {
         // A quarantined member is not stuck.
         if QuarantineReport::current().is_some_and(|report| report.note.is_some()) {
             self.since = ProgressTracker::default();
         }
-        let catching_up = if let MemberActivity::Runs { catching_up, .. } = doing { catching_up } else { None };
-        let (state, position) = match doing {
+        let catching_up = if let MemberActivity::Runs { catching_up, .. } = activity { catching_up } else { None };
+        let (state, position) = match activity {
             MemberActivity::Runs { primary, uuid, .. } => {
                 let position = GaleraPosition { uuid, formed: true, ..GaleraPosition::default() };
                 (if primary { State::Primary } else { State::Outside }, position)
@@ -249,7 +248,7 @@ impl Recovery {
             MemberActivity::Failed => (State::Failed, galera::group()),
             MemberActivity::Held(position) => (State::Held, position),
             MemberActivity::Stopped(at) => {
-                if self.stopped.as_ref().is_none_or(|(then, _)| *then != at) {
+                if self.stopped.as_ref().is_none_or(|(cached_at, _)| *cached_at != at) {
                     self.stopped = Some((at, galera::position()));
                 }
                 (State::Stopped, self.stopped.as_ref().map(|(_, p)| p.clone()).unwrap_or_default())
@@ -263,10 +262,10 @@ impl Recovery {
     }
 
     /// Publishes the report, reads the others, decides and acts. Returns a note for the operator.
-    fn step(&mut self, own: &Report) -> Result<Option<Note>, RoundError> {
+    fn step(&mut self, own_report: &Report) -> Result<Option<Note>, RoundError> {
         let deadline = Instant::now() + REQUEST_TIMEOUT;
-        self.publish_report(own, deadline)?;
-        if own.state == State::Primary {
+        self.publish_report(own_report, deadline)?;
+        if own_report.state == State::Primary {
             // The cluster has recovered. Release the lock, so that the next recovery need not wait for its expiry.
             if let Some(lock) = self.lock.take() {
                 self.client()?.revoke(lock, deadline)?;
@@ -277,26 +276,28 @@ impl Recovery {
         let entries = client.range("quorate/galera/", deadline)?.entries;
         let locked = entries.iter().any(|e| e.key == LOCK);
         let reports = reports(&entries);
-        let act = decide(&self.config.host, &self.config.members, &reports, locked);
-        if act == RecoveryAction::Rejoin && !can_rejoin(&reports, is_reachable) {
+        let action = decide(&self.config.host, &self.config.members, &reports, locked);
+        if action == RecoveryAction::Rejoin && !can_rejoin(&reports, is_reachable) {
             return Ok(None);
         }
-        if !matches!(act, RecoveryAction::Nothing | RecoveryAction::Report(_)) {
+        if !matches!(action, RecoveryAction::Nothing | RecoveryAction::Report(_)) {
             if pause::current().is_some() {
                 return Ok(Some(Note::new("galera-recovery-paused")));
             }
-            if let Some(refusal) =
-                matches!(act, RecoveryAction::Join | RecoveryAction::Rejoin).then(preserve::restart_refusal).flatten()
+            if let Some(refusal) = matches!(action, RecoveryAction::Join | RecoveryAction::Rejoin)
+                .then(preserve::restart_refusal)
+                .flatten()
             {
                 return Ok(Some(refusal));
             }
-            // etcd may have taken seconds, in which the member found its group or was stopped by hand.
-            if self.report(galera::current_activity()).state != own.state {
+            // The etcd requests may have taken seconds, during which the member may have rejoined or been stopped
+            // manually.
+            if self.report(galera::current_activity()).state != own_report.state {
                 return Ok(self.last_note.clone());
             }
-            tracing::info!(?act, ?reports, "recovering");
+            tracing::info!(act = ?action, ?reports, "recovering");
         }
-        match act {
+        match action {
             RecoveryAction::Nothing => return Ok(None),
             RecoveryAction::Report(note) => return Ok(Some(note)),
             RecoveryAction::Hold => {
@@ -317,12 +318,12 @@ impl Recovery {
         }
         // Restart the timer, regardless of the action's outcome.
         self.since = ProgressTracker::default();
-        if matches!(act, RecoveryAction::Join | RecoveryAction::Rejoin) {
+        if matches!(action, RecoveryAction::Join | RecoveryAction::Rejoin) {
             return Ok(Some(Note::new("galera-rejoins")));
         }
         Ok(Some(
             Note::new("galera-recovery-under-way")
-                .with("leader", if act == RecoveryAction::Lead { &self.config.host } else { "-" }),
+                .with("leader", if action == RecoveryAction::Lead { &self.config.host } else { "-" }),
         ))
     }
 
@@ -335,8 +336,8 @@ impl Recovery {
 
     /// Keeps this member's report in etcd. It is written only when it changes, because the member that bootstraps
     /// compares the reports' revisions.
-    fn publish_report(&mut self, own: &Report, deadline: Instant) -> Result<(), EtcdError> {
-        let (lease, is_unchanged) = (self.lease, self.published.as_ref() == Some(own));
+    fn publish_report(&mut self, own_report: &Report, deadline: Instant) -> Result<(), EtcdError> {
+        let (lease, is_unchanged) = (self.lease, self.published.as_ref() == Some(own_report));
         let client = self.client()?;
         let lease = match lease {
             Some(lease) if client.renew_lease(lease, deadline)? => lease,
@@ -344,11 +345,11 @@ impl Recovery {
         };
         if !is_unchanged || self.lease != Some(lease) {
             let key = format!("{REPORTS}{}", self.config.host);
-            let value = serde_json::to_vec(own).unwrap_or_default();
+            let value = serde_json::to_vec(own_report).unwrap_or_default();
             let change = Change::Put { key, value, lease: Some(lease) };
             self.client()?.txn(&Txn { compares: vec![], changes: vec![change] }, deadline)?;
         }
-        (self.lease, self.published) = (Some(lease), Some(own.clone()));
+        (self.lease, self.published) = (Some(lease), Some(own_report.clone()));
         Ok(())
     }
 

@@ -17,8 +17,7 @@ use crate::board::{Board, DATABASE};
 use crate::metrics;
 use crate::replication::failsafe;
 
-/// `/healthz`, `/verdict/{name}`, `/primary`, `/replica?max_lag=SECONDS`, `/server/{name}`, `/reach`, `/grant`, `/failsafe`,
-/// `/links`, `/network`, `/brick`, `/bootstrap` and `/metrics`; anything else is not found.
+/// The routes on the cluster network and on the loopback address.
 pub fn router(board: Arc<Board>) -> Router {
     Router::new()
         .route("/healthz", get(healthz))
@@ -76,7 +75,6 @@ async fn primary(board: State<Arc<Board>>) -> Response {
     verdict(board, Path("database".to_owned())).await
 }
 
-/// The default for `max_lag`.
 const MAX_LAG: Duration = Duration::from_secs(10);
 
 #[derive(Deserialize)]
@@ -91,8 +89,8 @@ async fn replica(State(board): State<Arc<Board>>, Query(query): Query<ReplicaQue
     let lag = board.lag();
     let ok = lag.is_some_and(|lag| lag <= max_lag);
     let status = if ok { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
-    let answer = json!({ "ok": ok, "lagMs": lag.map(|l| u64::try_from(l.as_millis()).unwrap_or(u64::MAX)) });
-    (status, Json(answer)).into_response()
+    let body = json!({ "ok": ok, "lagMs": lag.map(|l| u64::try_from(l.as_millis()).unwrap_or(u64::MAX)) });
+    (status, Json(body)).into_response()
 }
 
 /// This host's reachability report; 503 if it has none, or only a stale one.
@@ -109,7 +107,8 @@ struct ReportQuery {
     nonce: Option<String>,
 }
 
-/// Responds with a report, or with 503 if there is none or it cannot be signed. File access must not delay health checks.
+/// Responds with a report, or with 503 if there is none or it cannot be signed. It runs on a blocking thread, so that
+/// file access does not delay health checks.
 async fn report<T: Serialize + 'static>(
     route: &'static str,
     query: ReportQuery,

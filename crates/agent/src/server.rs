@@ -19,7 +19,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
 
-/// Takes the TLS connections, with which agents exchange the history. Sharing the port spares sites a firewall change.
+/// Passes TLS connections to the history thread. The history shares the HTTP port, so it needs no firewall change.
 pub type Handoff = tokio::sync::mpsc::Sender<std::net::TcpStream>;
 
 /// The first byte of a TLS connection, which no HTTP request begins with.
@@ -80,7 +80,7 @@ pub async fn serve(
     Ok(())
 }
 
-/// Serves on a service address. Clients share that network, so only the `allowed` hosts get an answer.
+/// Serves on a service address. Clients share that network, so only the `allowed` hosts may connect.
 pub async fn serve_peers(address: SocketAddr, allowed: BTreeSet<IpAddr>, router: Router) {
     // Without a receiver, TLS connections are closed.
     let (tls, _) = tokio::sync::mpsc::channel(1);

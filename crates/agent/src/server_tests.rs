@@ -10,7 +10,7 @@ use super::*;
 use crate::board::{Answer, Board};
 use crate::router;
 
-/// A server on a free loopback port with this board; it lives as long as the runtime that is returned.
+/// Starts a server on a free loopback port. It runs until the returned runtime is dropped.
 fn server(board: &Arc<Board>, max_connections: usize) -> (tokio::runtime::Runtime, SocketAddr) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
@@ -29,9 +29,9 @@ fn send(address: SocketAddr, request: &str) -> String {
     let mut client = Client::connect(address).unwrap();
     client.set_read_timeout(Some(Duration::from_secs(5))).unwrap();
     client.write_all(request.as_bytes()).unwrap();
-    let mut answer = String::new();
-    client.read_to_string(&mut answer).unwrap();
-    answer
+    let mut response = String::new();
+    client.read_to_string(&mut response).unwrap();
+    response
 }
 
 fn get(address: SocketAddr, path: &str) -> String {
@@ -39,7 +39,7 @@ fn get(address: SocketAddr, path: &str) -> String {
 }
 
 #[test]
-fn verdicts_are_answered_from_the_board() {
+fn the_verdict_route_serves_cached_results() {
     let board = Arc::new(Board::new("node1"));
     let (_runtime, address) = server(&board, 8);
     let starting = get(address, "/verdict/database");
@@ -49,9 +49,9 @@ fn verdicts_are_answered_from_the_board() {
     assert!(get(address, "/verdict/database").starts_with("HTTP/1.0 200"));
     let note = Some(wire::Note::new("agent-other-writes").with("host", "node2"));
     board.publish("database", Answer { note, ..Answer::default() });
-    let no = get(address, "/verdict/database");
-    assert!(no.starts_with("HTTP/1.0 503"), "{no}");
-    assert!(no.contains(r#""note":{"code":"agent-other-writes","args":{"host":"node2"}}"#), "{no}");
+    let failing = get(address, "/verdict/database");
+    assert!(failing.starts_with("HTTP/1.0 503"), "{failing}");
+    assert!(failing.contains(r#""note":{"code":"agent-other-writes","args":{"host":"node2"}}"#), "{failing}");
 
     let old = clock_before(Duration::from_secs(3));
     board.publish_at("gateway", Answer { ok: true, ..Answer::default() }, old);
@@ -60,7 +60,7 @@ fn verdicts_are_answered_from_the_board() {
 }
 
 #[test]
-fn a_restarted_agent_holds_the_check_until_it_has_a_result() {
+fn a_restarted_agent_delays_the_response_until_it_has_a_result() {
     let board = Arc::new(Board::new("node1"));
     let (_runtime, address) = server(&board, 8);
     let pending = std::thread::spawn(move || get(address, "/verdict/database"));
@@ -76,7 +76,7 @@ fn clock_before(age: Duration) -> Duration {
 }
 
 #[test]
-fn health_and_metrics_are_answered_and_nothing_else() {
+fn healthz_and_metrics_are_served_and_invalid_requests_are_rejected() {
     let (_runtime, address) = server(&Arc::new(Board::new("node1")), 8);
     let health = get(address, "/healthz");
     assert!(health.starts_with("HTTP/1.0 200") && health.contains(r#""host":"node1""#), "{health}");
@@ -95,9 +95,9 @@ fn slow_clients_are_disconnected() {
         client.write_all(b"GET /heal").unwrap();
     }
     // All permits are taken, so the request waits until the first slow client times out.
-    let since = Instant::now();
+    let started = Instant::now();
     assert!(get(address, "/healthz").contains("200"));
-    assert!(since.elapsed() < Duration::from_millis(2500), "{:?}", since.elapsed());
+    assert!(started.elapsed() < Duration::from_millis(2500), "{:?}", started.elapsed());
 }
 
 #[test]

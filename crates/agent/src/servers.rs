@@ -21,10 +21,10 @@ const MAX_REPORT_AGE: Duration = Duration::from_secs(4);
 pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     answer(&board, &name, |report| match report {
         report if report.readings.contains_key(DRAINS) => "drain",
-        // Marking a server down also closes the requests that are about to retry on another one. So a server that has
-        // exited is drained before the gateway's third check fails.
+        // Marking a server down also closes the requests that are about to retry on another one. A server that has
+        // exited is therefore drained before the gateway's third check fails.
         report if is_expected(report) && host_service::has_ended(&name) => "drain",
-        // It remains a last resort, so it serves if no other instance does.
+        // A server in maintenance is drained, but remains usable as a last resort.
         report if serves(report) && board.maintenance().has(board.host()) => "up drain",
         report if serves(report) => "up ready",
         _ => "down",
@@ -54,10 +54,10 @@ fn is_expected(report: &ProbeReport) -> bool {
     !report.readings.contains_key(AWAITED) && !report.readings.contains_key(wire::singleton::STANDBY)
 }
 
-fn answer(board: &Board, name: &str, words: impl Fn(&ProbeReport) -> &'static str) -> Response {
+fn answer(board: &Board, name: &str, keywords: impl Fn(&ProbeReport) -> &'static str) -> Response {
     let (reports, leaf) = (board.reports(components::SERVICE, MAX_REPORT_AGE), components::service_leaf(name));
-    let words = reports.iter().find(|report| report.component == leaf).map_or("unknown", words);
-    let mut response = format!("{words}\n").into_response();
-    response.extensions_mut().insert(ReasonPhrase::from_static(words.as_bytes()));
+    let keywords = reports.iter().find(|report| report.component == leaf).map_or("unknown", keywords);
+    let mut response = format!("{keywords}\n").into_response();
+    response.extensions_mut().insert(ReasonPhrase::from_static(keywords.as_bytes()));
     response
 }

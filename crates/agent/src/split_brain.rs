@@ -1,4 +1,4 @@
-//! Keeps a Galera member that was bootstrapped outside the running cluster from becoming a second writer, and resyncs it.
+//! Detects a Galera member that was bootstrapped outside the cluster, keeps it from becoming a writer, and resyncs it.
 
 use failover::galera::{Split, SplitDetector, SplitResponse, rival_size};
 use host_database::agent::galera_members;
@@ -10,7 +10,8 @@ use wire::Note;
 
 use crate::quarantine;
 
-/// Only a component without a majority queries the peers, because an unreachable one delays the answer.
+/// Finds another primary component that is at least as large as this member's. Only a component without a majority
+/// queries the peers, because an unreachable peer delays the result.
 pub fn find_rival(session: &mut Session) -> Option<Split> {
     let view = Status::read(session).ok()?.view();
     if view.is_empty() || 2 * view.len() > galera_members().len() {

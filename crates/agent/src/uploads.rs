@@ -28,9 +28,9 @@ impl Read for BlockingBody {
             let Some(frame) = self.runtime.block_on(next) else { return Ok(0) };
             self.rest = frame.map_err(io::Error::other)?.into_data().unwrap_or_default();
         }
-        let piece = self.rest.split_to(buffer.len().min(self.rest.len()));
-        buffer[..piece.len()].copy_from_slice(&piece);
-        Ok(piece.len())
+        let chunk = self.rest.split_to(buffer.len().min(self.rest.len()));
+        buffer[..chunk.len()].copy_from_slice(&chunk);
+        Ok(chunk.len())
     }
 }
 
@@ -39,14 +39,12 @@ async fn answer(request: Request) -> Response {
     let mut body = BlockingBody { body, rest: Bytes::new(), runtime: Handle::current() };
     let work = move || host_registry::uploads::answer(Request::from_parts(head, &mut body as &mut dyn Read));
     match tokio::task::spawn_blocking(work).await {
-        Ok(answer) => answer.map(Body::from),
+        Ok(response) => response.map(Body::from),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }
 }
 
-/// Serves until the process ends.
-///
-/// If the socket cannot be created.
+/// Serves until the process exits. Fails if the socket cannot be created.
 pub fn serve() -> io::Result<()> {
     let path = Path::new(RUNTIME).join(UPLOAD_SOCKET);
     let _ = fs::remove_file(&path);

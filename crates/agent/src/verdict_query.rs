@@ -28,7 +28,7 @@ const RESTART_WAIT_LIMIT: Duration = Duration::from_millis(600);
 pub fn query_verdict(verdict: &str) -> ExitCode {
     let agent = SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT));
     let (passes, body) = decide(agent, &Path::new(CONFIG_DIR).join(crate::CONFIG), verdict);
-    // keepalived closes the other end of the pipe; that is no reason to fail.
+    // keepalived closes the other end of the pipe, so write errors are ignored.
     let _ = writeln!(io::stdout(), "{body}");
     if passes { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
@@ -38,12 +38,13 @@ fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
     let restart = Retry::new(RESTART_WAIT_LIMIT, RESTART_WAIT_LIMIT / 6);
     let recovery = Retry::new(RECOVERY_WAIT_LIMIT, POLL_INTERVAL);
     // A restarting agent returns quickly. Unlike the probes, it knows whether other hosts can reach this one.
-    let mut answer = restart.while_err(|| client::get(agent, &path), |e| e.kind() == io::ErrorKind::ConnectionRefused);
+    let mut response =
+        restart.while_err(|| client::get(agent, &path), |e| e.kind() == io::ErrorKind::ConnectionRefused);
     // If the check was already failing, wait for a pass, so that the address is taken as soon as the service is ready.
-    while answer.as_ref().is_ok_and(|(status, body)| *status == 503 && is_still_failing(body)) && recovery.pause() {
-        answer = client::get(agent, &path);
+    while response.as_ref().is_ok_and(|(status, body)| *status == 503 && is_still_failing(body)) && recovery.pause() {
+        response = client::get(agent, &path);
     }
-    match answer {
+    match response {
         Ok((200, body)) => (true, body),
         Ok((503, body)) => (false, body),
         // Any other status is not an agent's verdict.
@@ -71,8 +72,8 @@ fn probe(config: &Path, name: &str) -> Verdict {
     let Some(probes) = config.verdicts.get(election.map_or(name, |c| &c.verdict)) else {
         return failed(Note::new("agent-silent-here"));
     };
-    let answer = checks::evaluate(name, host::probes::run_all(probes));
-    Verdict { verdict: name.to_owned(), ok: answer.ok, note: answer.note, age_ms: 0, still: false }
+    let round = checks::evaluate(name, host::probes::run_all(probes));
+    Verdict { verdict: name.to_owned(), ok: round.ok, note: round.note, age_ms: 0, still: false }
 }
 
 #[cfg(test)]
@@ -83,14 +84,14 @@ mod tests {
 
     use super::*;
 
-    fn agent(answer: &'static str) -> SocketAddr {
+    fn agent(response: &'static str) -> SocketAddr {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         std::thread::spawn(move || {
             for stream in listener.incoming() {
                 let mut stream = stream.unwrap();
                 let _ = stream.read(&mut [0; 1024]);
-                let _ = stream.write_all(answer.as_bytes());
+                let _ = stream.write_all(response.as_bytes());
             }
         });
         address
@@ -139,53 +140,53 @@ mod tests {
         let (healthy, unhealthy) = (config(agent(HEALTHY)), agent(UNHEALTHY));
         assert!(decide(closed, &healthy.0, "gateway").0);
         let unresponsive = TcpListener::bind("127.0.0.1:0").unwrap();
-        let since = Instant::now();
+        let started = Instant::now();
         assert!(decide(unresponsive.local_addr().unwrap(), &healthy.0, "gateway").0);
-        assert!(since.elapsed() < Duration::from_millis(900));
+        assert!(started.elapsed() < Duration::from_millis(900));
         drop(healthy);
         assert!(!decide(closed, &config(unhealthy).0, "gateway").0);
         assert!(!decide(closed, Path::new("/nonexistent/agent.json"), "gateway").0);
     }
 
     #[test]
-    fn a_repeated_failure_waits_for_a_pass() {
+    fn an_already_failing_check_waits_briefly_for_recovery() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         let still = r#"{"verdict":"gateway","ok":false,"still":true}"#;
         let failed = format!("HTTP/1.1 503 Service Unavailable\r\ncontent-length: {}\r\n\r\n{still}", still.len());
         std::thread::spawn(move || {
-            for answer in [failed.as_str(), &failed, HEALTHY] {
+            for response in [failed.as_str(), &failed, HEALTHY] {
                 let (mut stream, _) = listener.accept().unwrap();
                 let _ = stream.read(&mut [0; 1024]);
-                stream.write_all(answer.as_bytes()).unwrap();
+                stream.write_all(response.as_bytes()).unwrap();
             }
         });
         assert!(decide(address, Path::new("/nonexistent"), "gateway").0);
         // A newly failing check returns at once, so that the address is released without delay.
-        let since = Instant::now();
+        let started = Instant::now();
         assert!(!decide(agent(UNHEALTHY), Path::new("/nonexistent"), "gateway").0);
-        assert!(since.elapsed() < RECOVERY_WAIT_LIMIT);
+        assert!(started.elapsed() < RECOVERY_WAIT_LIMIT);
     }
 
     #[test]
-    fn an_agent_that_is_started_again_is_waited_for() {
+    fn the_query_waits_for_a_restarting_agent() {
         let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let back = std::thread::spawn(move || {
+        let restarted = std::thread::spawn(move || {
             std::thread::sleep(RESTART_WAIT_LIMIT / 3);
             let (mut stream, _) = TcpListener::bind(address).unwrap().accept().unwrap();
             let _ = stream.read(&mut [0; 1024]);
             stream.write_all(UNHEALTHY.as_bytes()).unwrap();
         });
         assert!(!decide(address, &config(agent(HEALTHY)).0, "gateway").0);
-        back.join().unwrap();
+        restarted.join().unwrap();
     }
 
     #[test]
     fn without_an_agent_a_virtual_ip_depends_on_local_probes() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let election = r#""reach":{"choices":[{"name":"vip-platform","verdict":"gateway","candidates":[]}]},"host""#;
-        for (answer, passes) in [(HEALTHY, true), (UNHEALTHY, false)] {
-            let config = config(agent(answer));
+        for (response, passes) in [(HEALTHY, true), (UNHEALTHY, false)] {
+            let config = config(agent(response));
             let text = std::fs::read_to_string(&config.0).unwrap().replacen(r#""host""#, election, 1);
             std::fs::write(&config.0, text).unwrap();
             assert_eq!(decide(closed, &config.0, "vip-platform").0, passes);
@@ -193,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn a_database_without_an_agent_may_not_be_written() {
+    fn the_database_check_fails_without_an_agent() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let (passes, body) = decide(closed, &config(closed).0, "database");
         assert!(!passes && body.contains("agent-silent-here"), "{body}");

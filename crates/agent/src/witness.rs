@@ -8,6 +8,6 @@ const INTERVAL: Duration = Duration::from_secs(1);
 
 pub fn start(config: &Config) -> Result<(), Error> {
     let Some(settings) = config.bootstrap_witness.clone() else { return Ok(()) };
-    let failure = "cannot record the uploads of the bootstrap pair";
-    worker::repeat("witness", INTERVAL, failure, move || host_registry::witness::observe(&settings))
+    let error_message = "cannot record the uploads of the bootstrap pair";
+    worker::repeat("witness", INTERVAL, error_message, move || host_registry::witness::observe(&settings))
 }

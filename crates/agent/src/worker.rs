@@ -31,7 +31,7 @@ pub fn start(name: &'static str, work: impl FnOnce() + Send + 'static) -> Result
 pub fn repeat<E: Display>(
     name: &'static str,
     interval: Duration,
-    failure: &'static str,
+    error_message: &'static str,
     round: impl Fn() -> Result<(), E> + Send + 'static,
 ) -> Result<(), Error> {
     start(name, move || {
@@ -39,7 +39,7 @@ pub fn repeat<E: Display>(
         loop {
             let error = round().err();
             if let Some(error) = error.as_ref().filter(|_| !was_failing) {
-                tracing::warn!(%error, "{failure}");
+                tracing::warn!(%error, "{error_message}");
             }
             was_failing = error.is_some();
             thread::sleep(interval);

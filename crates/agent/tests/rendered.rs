@@ -1,4 +1,4 @@
-//! The configuration that the `agent` component renders matches what the agent parses, with no missing or extra fields.
+//! The agent parses the configuration that the `agent` component renders, with no missing or extra fields.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 

@@ -1,7 +1,8 @@
 //! Atomic and durable file writes.
 //!
-//! A reader sees the old file or the new one, never a part. When a function without `unsynced` in its name returns `Ok`,
-//! the new file also survives a power loss. If only the final directory sync fails, the new file is already in place.
+//! A reader sees the old file or the new one, never a partial one. When a function without `unsynced` in its name
+//! returns `Ok`, the new file also survives a power loss. If only the final directory sync fails, the new file is
+//! already in place.
 //!
 //! A `mode` is that of open(2): it applies from the creation of the file, and the umask restricts it.
 
@@ -15,7 +16,7 @@ use tempfile::NamedTempFile;
 
 /// Only the owner can read and write the file.
 pub const PRIVATE: u32 = 0o600;
-/// The umask alone decides, as with [`fs::write`].
+/// Only the umask restricts access, as with [`fs::write`].
 pub const DEFAULT_MODE: u32 = 0o666;
 
 /// Creates or replaces a file.
@@ -66,8 +67,8 @@ impl Replacement {
     }
 }
 
-/// Like [`Replacement::commit`], for a large `file` that the caller has written at `temporary`. With a fixed name there,
-/// interrupted attempts do not fill the disk.
+/// Like [`Replacement::commit`], for a large `file` that the caller has written at `temporary`. A fixed temporary name
+/// keeps interrupted attempts from filling the disk.
 pub fn commit(file: &File, temporary: &Path, path: &Path) -> io::Result<()> {
     file.sync_all()?;
     fs::rename(temporary, path)?;
@@ -83,7 +84,7 @@ pub fn create_new(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     sync_directory(parent(path))
 }
 
-/// Creates a directory and its missing ancestors. A synced file is still lost if its directory's own entry is.
+/// Creates a directory and its missing ancestors durably. A synced file is still lost if its directory's entry is lost.
 pub fn create_dir_all(directory: &Path, mode: u32) -> io::Result<()> {
     let is_missing = |path: &&Path| !path.as_os_str().is_empty() && !path.exists();
     let missing: Vec<_> = directory.ancestors().take_while(is_missing).collect();
@@ -123,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_replaced_as_a_whole() {
+    fn a_file_is_replaced_atomically() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("key");
         for replace in [write, write_unsynced] {

@@ -17,7 +17,7 @@ pub const PREFIX: &str = "files/";
 pub const BEGUN: &str = "begun";
 pub const ARCHIVE: &str = "age";
 pub const VERIFIED: &str = "verified";
-/// Each is a full copy, so the interval is at least a day even if the database is backed up hourly.
+/// File backups are full copies, so their interval is at least a day. One becomes due after half the interval.
 const MIN_INTERVAL_S: u64 = 86_400;
 
 pub fn object(backup: &Snapshot, kind: &str) -> String {
@@ -50,8 +50,8 @@ impl FileBackups {
                 .map(|(it, _)| it)
                 .collect()
         };
-        let whole = of_kind(ARCHIVE);
-        Self { begun: of_kind(BEGUN), verified: &of_kind(VERIFIED) & &whole, complete: whole }
+        let archives = of_kind(ARCHIVE);
+        Self { begun: of_kind(BEGUN), verified: &of_kind(VERIFIED) & &archives, complete: archives }
     }
 
     pub fn latest_verified(&self, cluster: &str) -> Option<&Snapshot> {
@@ -60,21 +60,20 @@ impl FileBackups {
 
     /// `interval_s` is the interval of the database backups.
     pub fn is_due(&self, cluster: &str, interval_s: u64, now_s: i64) -> bool {
-        let own = self.complete.iter().chain(&self.begun).filter(|backup| backup.cluster == cluster);
-        crate::is_due(now_s, interval_s.max(MIN_INTERVAL_S), own.map(|backup| backup.taken_s))
+        let cluster_backups = self.complete.iter().chain(&self.begun).filter(|backup| backup.cluster == cluster);
+        crate::is_due(now_s, interval_s.max(MIN_INTERVAL_S), cluster_backups.map(|backup| backup.taken_s))
     }
 
-    /// This cluster's backups to delete. An unverified backup never displaces a verified one.
+    /// This cluster's backups to delete. An unverified backup never causes the deletion of a verified one.
     pub fn outdated(&self, keep: Retention, cluster: &str, now_s: i64) -> Vec<Snapshot> {
-        let of = |backups: &BTreeSet<Snapshot>| -> BTreeSet<Snapshot> {
+        let expired_among = |backups: &BTreeSet<Snapshot>| -> BTreeSet<Snapshot> {
             let backups: Vec<_> = backups.iter().cloned().collect();
             snapshot::outdated(keep, &backups, cluster, now_s).into_iter().cloned().collect()
         };
-        of(&self.verified).into_iter().chain(&of(&self.complete) - &self.verified).collect()
+        expired_among(&self.verified).into_iter().chain(&expired_among(&self.complete) - &self.verified).collect()
     }
 }
 
-/// Whether the next backup is overdue.
 pub fn is_overdue(last_s: i64, interval_s: u64, now_s: i64) -> bool {
     u64::try_from(now_s - last_s).is_ok_and(|age_s| age_s > 2 * interval_s.max(MIN_INTERVAL_S))
 }
@@ -95,12 +94,17 @@ mod tests {
     }
 
     #[test]
-    fn retention_ignores_other_clusters_and_unverified_backups_displace_no_verified_ones() {
-        let (good, unread) = (&[ARCHIVE, VERIFIED][..], &[ARCHIVE][..]);
-        let all =
-            present(&[(1, "other", good), (2, "own", good), (3, "own", good), (4, "own", unread), (5, "own", unread)]);
-        let gone = all.outdated(Retention { daily: 1, weekly: 0 }, "own", 9 * DAY);
-        assert_eq!(gone.iter().map(|backup| backup.taken_s / DAY).collect::<Vec<_>>(), [2, 4]);
+    fn retention_ignores_other_clusters_and_keeps_the_latest_verified_backup() {
+        let (verified, unverified) = (&[ARCHIVE, VERIFIED][..], &[ARCHIVE][..]);
+        let all = present(&[
+            (1, "other", verified),
+            (2, "own", verified),
+            (3, "own", verified),
+            (4, "own", unverified),
+            (5, "own", unverified),
+        ]);
+        let expired = all.outdated(Retention { daily: 1, weekly: 0 }, "own", 9 * DAY);
+        assert_eq!(expired.iter().map(|backup| backup.taken_s / DAY).collect::<Vec<_>>(), [2, 4]);
         assert_eq!(all.latest_verified("own").unwrap().taken_s, 3 * DAY);
         assert_eq!(present(&[(1, "own", &[VERIFIED])]).latest_verified("own"), None, "its archive is gone");
     }

@@ -1,8 +1,7 @@
-//! Whether backups are as fresh as the schedule promises.
+//! Detects overdue backups and binary logs.
 
 use wire::backup::BackupStatus;
 
-/// How fresh backups are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
     /// The latest verified backup is recent enough, or backups were only configured recently.
@@ -23,11 +22,11 @@ pub fn freshness(status: &BackupStatus, interval_s: u64, now_s: i64) -> Freshnes
     }
 }
 
-/// Binary logs are never late within this time, however short their interval: a host may be rebooting.
+/// Binary logs are never stale within this time, however short their interval, because a host may be rebooting.
 const GRACE_PERIOD_S: i64 = 600;
 
 /// The end of the archived binary logs, if that is more than two intervals ago. Later writes would be lost with the
-/// database hosts. Logs after a gap do not count.
+/// database hosts. Logs after a gap are ignored.
 pub fn binlogs_late(status: &BackupStatus, every_s: u64, now_s: i64) -> Option<i64> {
     let limit = i64::try_from(every_s.saturating_mul(2)).unwrap_or(i64::MAX).max(GRACE_PERIOD_S);
     let last_s = status.gap_s.or(status.binlogs_s).unwrap_or(status.since_s).max(status.since_s);
@@ -47,7 +46,7 @@ mod tests {
         assert_eq!(at(700, None), Freshness::NeverVerified(700));
         assert_eq!(at(0, Some(850)), Freshness::Fresh);
         assert_eq!(at(0, Some(700)), Freshness::Stale(700));
-        // An unverified backup does not count.
+        // An unverified backup is ignored.
         let unverified = BackupStatus { since_s: 0, latest_s: Some(990), ..BackupStatus::default() };
         assert_eq!(freshness(&unverified, 100, 1000), Freshness::NeverVerified(0));
     }

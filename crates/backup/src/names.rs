@@ -5,8 +5,8 @@
 //! base/20261120T023000Z-node2.json           its record, written last
 //! base/20261120T023000Z-node2.verified       the result of a successful test restore
 //! base/20261120T023000Z-node2.failed         a test restore found it damaged
-//! base/20261120T023000Z-node2.begun          its cluster, while it is being taken or removed
-//! binlog/node2/20261120T023000Z-20261120T023500Z-000017-5f0c91d27a3be846.age     ends with the cluster's identity
+//! base/20261120T023000Z-node2.begun          its cluster ID; exists during creation and deletion
+//! binlog/node2/20261120T023000Z-20261120T023500Z-000017-5f0c91d27a3be846.age     ends with the cluster ID
 //! ```
 
 use time::macros::format_description;
@@ -24,7 +24,7 @@ pub fn parse_timestamp(text: &str) -> Option<i64> {
     PrimitiveDateTime::parse(text, format).ok().map(|t| t.assume_utc().unix_timestamp())
 }
 
-/// When and where a backup started.
+/// A backup's start time and host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct BackupName {
     pub begun_s: i64,
@@ -34,11 +34,11 @@ pub struct BackupName {
 impl BackupName {
     pub fn parse(text: &str) -> Option<Self> {
         let (time, host) = text.split_once('-')?;
-        let fine = !host.is_empty() && host.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
-        Some(Self { begun_s: parse_timestamp(time)?, host: fine.then(|| host.to_owned())? })
+        let is_valid_host = !host.is_empty() && host.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+        Some(Self { begun_s: parse_timestamp(time)?, host: is_valid_host.then(|| host.to_owned())? })
     }
 
-    /// The object of that kind: `age`, `json`, `verified`, `failed` or `begun`.
+    /// The object name for a `kind`: `age`, `json`, `verified`, `failed` or `begun`.
     pub fn object(&self, kind: &str) -> String {
         format!("base/{self}.{kind}")
     }
@@ -66,7 +66,7 @@ pub struct Binlog {
     pub sequence: u32,
     /// When the server opened the next log, or stopped logging after an error.
     pub to_s: i64,
-    /// The identity of its cluster, among clusters with the same name. Older logs have none.
+    /// The cluster ID, which distinguishes clusters with the same name. Older logs have none.
     pub cluster: Option<String>,
 }
 
@@ -97,7 +97,7 @@ impl Binlog {
         })
     }
 
-    /// Whether it ends before the oldest backup started, so that no restore can use it. Without any backup, it may
+    /// Whether the log ends before the oldest backup started, so that no restore can use it. Without any backup, it may
     /// belong to one that is in progress.
     pub fn is_useless(&self, oldest_s: Option<i64>) -> bool {
         oldest_s.is_some_and(|oldest| self.to_s < oldest)

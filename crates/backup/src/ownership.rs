@@ -1,5 +1,6 @@
 //! Ownership of backups. Clusters with the same name may share a target: a lost one and its replacement, or two that
-//! run at the same time. None of them may delete, count or continue another's backups.
+//! run at the same time. A cluster must not delete another cluster's backups, report them as its own, or apply its logs
+//! to them.
 
 use sha2::{Digest, Sha256};
 use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, Until};
@@ -8,7 +9,7 @@ use crate::names::Binlog;
 use crate::replay::spans;
 use crate::window::is_past;
 
-/// Derives a cluster's identity from its intermediate CA certificate, which is unique to it.
+/// Derives a cluster's ID from its intermediate CA certificate, which is unique to it.
 pub fn identity(certificate: &str) -> String {
     Sha256::digest(certificate.as_bytes()).iter().take(8).map(|b| format!("{b:02x}")).collect()
 }
@@ -16,9 +17,9 @@ pub fn identity(certificate: &str) -> String {
 /// Decides which objects at a target belong to this cluster.
 #[derive(Clone, Copy, Debug)]
 pub struct Ownership<'a> {
-    /// `None` if this host has not received the identity yet.
+    /// This cluster's ID; `None` if this host has not received it yet.
     pub cluster: Option<&'a str>,
-    /// Backups without an identity may be this cluster's, because no key has proven their owner yet.
+    /// Backups without a cluster ID may belong to this cluster, because no key has identified their owner yet.
     pub unproven: bool,
 }
 
@@ -28,12 +29,12 @@ impl Ownership<'_> {
         self.cluster.is_some() && record.cluster.as_deref() == self.cluster
     }
 
-    /// Whether the backup counts as this cluster's, so that its logs may continue it.
+    /// Whether the backup is treated as this cluster's, so that this cluster's logs may be applied to it.
     pub fn may_own(&self, record: &BackupRecord) -> bool {
         record.cluster.as_deref() == self.cluster || record.cluster.is_none() && self.unproven
     }
 
-    /// The logs that may continue a backup: those of the backup's cluster, and those without an identity.
+    /// The logs that may be applied to a backup: those of the backup's cluster, and those without a cluster ID.
     pub fn logs_for(&self, record: &BackupRecord, mut logs: Vec<Binlog>) -> Vec<Binlog> {
         let cluster = record.cluster.as_deref().or(self.cluster);
         logs.retain(|l| l.cluster.is_none() || l.cluster.as_deref() == cluster);
@@ -42,17 +43,17 @@ impl Ownership<'_> {
 
     /// The periods that logs cover without a gap, separately for each cluster.
     pub fn spans(&self, logs: &[Binlog]) -> Vec<BinlogSpan> {
-        let of = |wanted: &dyn Fn(Option<&str>) -> bool| {
+        let spans_where = |wanted: &dyn Fn(Option<&str>) -> bool| {
             spans(&logs.iter().filter(|l| wanted(l.cluster.as_deref())).cloned().collect::<Vec<_>>())
         };
-        let mut reported = of(&|c| c.is_none() || c == self.cluster);
+        let mut reported = spans_where(&|c| c.is_none() || c == self.cluster);
         let mut others: Vec<Option<&str>> = logs.iter().map(|l| l.cluster.as_deref()).collect();
         others.sort_unstable();
         others.dedup();
         others.retain(|c| *c != self.cluster);
         for other in others {
-            for span in of(&|c| c == other) {
-                // Skip logs without an identity that this cluster's logs continue: they are already included.
+            for span in spans_where(&|c| c == other) {
+                // Skip logs without a cluster ID that this cluster's logs continue: they are already included.
                 let within = |s: &BinlogSpan| s.host == span.host && s.from_s <= span.from_s && span.to_s <= s.to_s;
                 if !reported.iter().any(within) {
                     reported.push(BinlogSpan { of_another: true, ..span });
@@ -71,8 +72,8 @@ pub fn latest<'b>(until: &Until, backups: &'b [ListedBackup]) -> Option<&'b List
         in_time && b.failed.is_none() && !b.record.is_safety()
     };
     // Every cluster numbers its transactions from one, so a GTID must not decide whose backup is restored.
-    let of_another = backups.iter().filter(usable).all(|b| b.of_another);
-    let candidates = backups.iter().filter(usable).filter(|b| b.of_another == of_another);
+    let only_foreign = backups.iter().filter(usable).all(|b| b.of_another);
+    let candidates = backups.iter().filter(usable).filter(|b| b.of_another == only_foreign);
     candidates.filter(|b| !is_past(&b.record, until)).max_by_key(|b| b.record.begun_s)
 }
 
@@ -102,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_gtid_before_all_own_backups_does_not_select_another_clusters() {
+    fn an_early_gtid_target_does_not_select_another_clusters_backup() {
         let mut all = [10, 20].map(|at_s| backup(at_s, false));
         all[0].of_another = true;
         all[0].record.gtid = "0-1-3".into();
@@ -118,20 +119,20 @@ mod tests {
     }
 
     #[test]
-    fn logs_of_clusters_with_one_name_are_not_mixed() {
-        let own = Ownership { cluster: Some("new"), unproven: false };
+    fn binlogs_of_clusters_with_the_same_name_are_kept_apart() {
+        let ownership = Ownership { cluster: Some("new"), unproven: false };
         // This cluster with logs from before an upgrade, and then a lost cluster whose host had the same name.
         let taken_over = [log(None, 0, 100, 1), log(None, 100, 200, 2), log(Some("new"), 200, 300, 3)];
         let reported = |logs: &[Binlog]| -> Vec<_> {
-            own.spans(logs).into_iter().map(|s| (s.from_s, s.to_s, s.of_another)).collect()
+            ownership.spans(logs).into_iter().map(|s| (s.from_s, s.to_s, s.of_another)).collect()
         };
         assert_eq!(reported(&taken_over), [(0, 300, false)]);
         let lost = [log(None, 0, 100, 7), log(Some("new"), 200, 300, 1), log(Some("old"), 0, 150, 4)];
         assert_eq!(reported(&lost), [(200, 300, false), (0, 100, true), (0, 150, true)]);
         let mut record = backup(50, false).record;
         record.cluster = Some("old".into());
-        assert_eq!(own.logs_for(&record, lost.to_vec()), [lost[0].clone(), lost[2].clone()]);
+        assert_eq!(ownership.logs_for(&record, lost.to_vec()), [lost[0].clone(), lost[2].clone()]);
         record.cluster = None;
-        assert_eq!(own.logs_for(&record, lost.to_vec()), lost[..2]);
+        assert_eq!(ownership.logs_for(&record, lost.to_vec()), lost[..2]);
     }
 }

@@ -5,8 +5,8 @@ use time::macros::format_description;
 use time::{OffsetDateTime, PrimitiveDateTime};
 use wire::backup::Until;
 
-/// `latest`; a time, in UTC unless it has an offset (`2026-11-20 14:05:00`, `2026-11-20T15:05:00+01:00`); or the last
-/// transaction by its GTID (`0-1-1234`, several domains with commas). `None`: none of these.
+/// Parses `latest`; a time, in UTC unless it has an offset (`2026-11-20 14:05:00`, `2026-11-20T15:05:00+01:00`); or the
+/// GTID of the last transaction to apply (`0-1-1234`, with commas between domains).
 pub fn parse_until(text: &str) -> Option<Until> {
     let text = text.trim();
     if text == "latest" {

@@ -21,12 +21,12 @@ pub enum Gap {
 }
 
 /// The logs to apply, in order: an unbroken chain of one host that starts before the backup. The backup's own host is
-/// preferred, but any member of a group with shared GTIDs will do.
+/// preferred, but any member with the same GTIDs can be used.
 ///
 /// The caller must stop at the first transaction after the target, not at the first log that was opened after it: a
 /// server that was offline first writes the transactions that it missed into its new log.
 pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Vec<Binlog>, Gap> {
-    let wanted = match until {
+    let target_s = match until {
         Until::Backup => return Ok(vec![]),
         // The data is from some time during the backup, so a target before its end may be unreachable.
         Until::Time(at_s) if *at_s < record.ended_s => return Err(Gap::Before),
@@ -40,11 +40,11 @@ pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Ve
     }
     let mut chains: Vec<Vec<Binlog>> =
         by_host(all).into_values().filter_map(|logs| unbroken_chain(record, logs)).collect();
-    let of_another = |c: &Vec<Binlog>| c.first().is_none_or(|b| b.host != record.host);
+    let is_other_host = |c: &Vec<Binlog>| c.first().is_none_or(|b| b.host != record.host);
     // Without a target time, prefer the longest chain: other hosts keep logging while the backup's host is down.
-    let furthest = |c: &Vec<Binlog>| std::cmp::Reverse(if wanted.is_none() { end(c) } else { i64::MIN });
-    chains.sort_by_key(|c| (furthest(c), of_another(c), std::cmp::Reverse(end(c))));
-    let reaches = |c: &&Vec<Binlog>| wanted.is_none_or(|at_s| end(c) >= at_s);
+    let furthest = |c: &Vec<Binlog>| std::cmp::Reverse(if target_s.is_none() { end(c) } else { i64::MIN });
+    chains.sort_by_key(|c| (furthest(c), is_other_host(c), std::cmp::Reverse(end(c))));
+    let reaches = |c: &&Vec<Binlog>| target_s.is_none_or(|at_s| end(c) >= at_s);
     match (chains.iter().find(reaches), chains.iter().map(|c| end(c)).max()) {
         (Some(chain), _) => Ok(chain.clone()),
         (None, Some(end)) => Err(Gap::Ends(end)),
@@ -58,7 +58,8 @@ pub fn latest_recoverable_time(record: &BackupRecord, all: &[Binlog]) -> Option<
     ends.max().filter(|at_s| *at_s > record.ended_s)
 }
 
-/// Where recovery from a backup ends, if later logs exist but no host's logs lead to them.
+/// The time at which recovery from a backup must stop, if later logs exist but every host's logs have a gap before
+/// them.
 pub fn gap_after(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
     // Hosts archive at different times, so an unbroken chain may end before another host's latest log.
     let is_unbroken = |logs: Vec<Binlog>| {
@@ -69,21 +70,21 @@ pub fn gap_after(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
     (all.iter().any(|log| log.to_s > end_s) && !by_host(all).into_values().any(is_unbroken)).then_some(end_s)
 }
 
-/// The unrecoverable periods between this cluster's backups, oldest first. The time after the last archived log does
-/// not count, because the next log may still arrive.
+/// The unrecoverable periods between this cluster's backups, oldest first. The time after the last archived log is
+/// excluded, because the next log may still arrive.
 pub fn unrecoverable_periods(backups: &[ListedBackup]) -> Vec<(i64, i64)> {
-    let own: Vec<_> = backups.iter().filter(|b| !b.of_another && b.failed.is_none()).collect();
-    let mut holes = Vec::new();
+    let own_backups: Vec<_> = backups.iter().filter(|b| !b.of_another && b.failed.is_none()).collect();
+    let mut gaps = Vec::new();
     let mut reached: Option<i64> = None;
-    for (index, backup) in own.iter().enumerate() {
-        let begins = backup.record.ended_s;
-        let has_later_logs = own.iter().skip(index).any(|b| b.reaches_s.is_some());
-        if let Some(at_s) = reached.filter(|at_s| *at_s < begins && has_later_logs) {
-            holes.push((at_s, begins));
+    for (index, backup) in own_backups.iter().enumerate() {
+        let recoverable_from = backup.record.ended_s;
+        let has_later_logs = own_backups.iter().skip(index).any(|b| b.reaches_s.is_some());
+        if let Some(at_s) = reached.filter(|at_s| *at_s < recoverable_from && has_later_logs) {
+            gaps.push((at_s, recoverable_from));
         }
-        reached = reached.max(backup.reaches_s.or(Some(begins)));
+        reached = reached.max(backup.reaches_s.or(Some(recoverable_from)));
     }
-    holes
+    gaps
 }
 
 /// The latest period that each host's logs cover without a gap.
@@ -95,7 +96,7 @@ pub fn spans(all: &[Binlog]) -> Vec<BinlogSpan> {
     by_host(all).into_iter().filter_map(latest).collect()
 }
 
-/// By host, in the order in which they were written.
+/// Groups the logs by host, in the order in which they were written.
 fn by_host(all: &[Binlog]) -> BTreeMap<String, Vec<Binlog>> {
     let mut hosts: BTreeMap<String, Vec<Binlog>> = BTreeMap::new();
     for binlog in all {
@@ -172,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_applied_past_a_gap() {
+    fn no_binlog_after_a_gap_is_replayed() {
         // A missing log, and a rebuilt server whose numbering restarts at one.
         for all in [
             [log("a", 0, 100, 1), log("a", 100, 200, 2), log("a", 300, 400, 4)],
@@ -184,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn a_gap_counts_only_if_no_host_bridges_it() {
+    fn a_gap_is_reported_only_if_no_hosts_binlogs_cover_it() {
         let broken = [log("a", 0, 100, 1), log("a", 130, 200, 2)];
         for (case, other, begun_s, expected) in [
             ("the log failed", None, 50, Some(100)),
@@ -202,8 +203,8 @@ mod tests {
     #[test]
     fn another_members_logs_are_used_if_they_reach_further() {
         let all = [log("a", 0, 100, 1), log("b", 0, 100, 7), log("b", 100, 200, 8)];
-        let of = |at_s| replay(&record(50), &Until::Time(at_s), &all).map(|c| c[0].host.clone());
-        assert_eq!((of(90), of(190)), (Ok("a".into()), Ok("b".into())));
+        let host_for = |at_s| replay(&record(50), &Until::Time(at_s), &all).map(|c| c[0].host.clone());
+        assert_eq!((host_for(90), host_for(190)), (Ok("a".into()), Ok("b".into())));
         assert_eq!(replay(&record(50), &Until::Latest, &all).unwrap()[0].host, "b");
     }
 
@@ -215,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn a_backup_reaches_the_end_of_the_longest_chain_of_any_host() {
+    fn the_latest_recoverable_time_is_the_end_of_the_longest_binlog_chain() {
         let all = [log("a", 0, 100, 1), log("a", 300, 400, 4), log("b", 0, 100, 7), log("b", 100, 200, 8)];
         assert_eq!(
             [50, 120, 350, 500].map(|at_s| latest_recoverable_time(&record(at_s), &all)),
@@ -224,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unrecoverable_period_is_a_hole_only_if_logs_follow_it() {
+    fn an_unrecoverable_period_is_reported_only_if_later_binlogs_exist() {
         let backup = |at_s, reaches_s| ListedBackup { reaches_s, ..crate::retention::tests::backup(at_s, true) };
         let ended = |at_s: i64| backup(at_s, None).record.ended_s;
         let broken = [backup(50, Some(200)), backup(350, Some(600)), backup(380, Some(600))];

@@ -11,7 +11,6 @@ use crate::ownership::Ownership;
 /// The backups and logs that retention deletes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Expired {
-    /// Names of the backups to delete.
     pub backups: Vec<String>,
     /// Binary logs that no remaining backup can use.
     pub binlogs: Vec<Binlog>,
@@ -22,18 +21,18 @@ const RECENT_S: i64 = 6 * 3600;
 /// Point-in-time recovery must cover this period, so one older backup is kept.
 const RECOVERY_WINDOW_S: i64 = 24 * 3600;
 
-/// Selects what to delete. One backup is kept for each of the latest `daily` days and `weekly` weeks (UTC, from Monday)
-/// that have any: the last verified one, or else the last. Regardless of `keep`, these are kept too: recent backups,
-/// the last one that is a day old, the latest, the latest verified, and held backups. Nothing is deleted that belongs,
-/// or may belong, to another cluster.
+/// One backup is kept for each of the latest `daily` days and `weekly` weeks (UTC, from Monday) that have any: the last
+/// verified one, or else the last. Regardless of `keep`, these are kept too: recent backups, the last one that is a day
+/// old, the latest, the latest verified, and held backups. Nothing is deleted that belongs, or may belong, to another
+/// cluster.
 pub fn retention(
     keep: Retention,
     backups: &[ListedBackup],
     binlogs: &[Binlog],
-    own: Ownership<'_>,
+    ownership: Ownership<'_>,
     now_s: i64,
 ) -> Expired {
-    let mut newest_first: Vec<&ListedBackup> = backups.iter().filter(|b| own.owns(&b.record)).collect();
+    let mut newest_first: Vec<&ListedBackup> = backups.iter().filter(|b| ownership.owns(&b.record)).collect();
     newest_first.sort_by_key(|b| (-b.record.begun_s, b.record.name.clone()));
     let mut retained: BTreeSet<&str> = BTreeSet::new();
     retained.extend(name(newest_first.first()));
@@ -41,20 +40,21 @@ pub fn retention(
     {
         retained.extend(name(Some(b)));
     }
-    // A safety backup does not count for a day or week. It is deleted when its hold expires.
+    // A safety backup is never the daily or weekly backup. It is deleted when its hold expires.
     newest_first.retain(|b| !b.record.is_safety());
     retained.extend(representatives(keep, &newest_first, now_s));
-    // An isolated replica backs up the same old data every day, which must not displace complete backups.
+    // An isolated replica backs up the same old data every day, which must not cause the deletion of up-to-date
+    // backups.
     newest_first.retain(|b| !b.record.without_primary);
     retained.extend(representatives(keep, &newest_first, now_s));
     let expired: BTreeSet<&str> = backups
         .iter()
-        .filter(|b| own.owns(&b.record))
+        .filter(|b| ownership.owns(&b.record))
         .map(|b| b.record.name.as_str())
         .filter(|n| !retained.contains(n))
         .collect();
     Expired {
-        binlogs: obsolete_binlogs(backups, &expired, binlogs, own),
+        binlogs: obsolete_binlogs(backups, &expired, binlogs, ownership),
         backups: expired.into_iter().map(str::to_owned).collect(),
     }
 }
@@ -63,15 +63,15 @@ pub fn retention(
 fn representatives<'b>(keep: Retention, newest_first: &[&'b ListedBackup], now_s: i64) -> Vec<&'b str> {
     let mut retained = Vec::from_iter(name(newest_first.first()));
     retained.extend(name(newest_first.iter().find(|b| b.verified.is_some())));
-    let of = |wanted: &dyn Fn(&BackupRecord) -> bool| -> Vec<&'b ListedBackup> {
+    let backups_where = |wanted: &dyn Fn(&BackupRecord) -> bool| -> Vec<&'b ListedBackup> {
         newest_first.iter().copied().filter(|b| wanted(&b.record)).collect()
     };
-    retained.extend(name(most_reliable(&of(&|r| now_s - r.ended_s >= RECOVERY_WINDOW_S))));
+    retained.extend(name(most_reliable(&backups_where(&|r| now_s - r.ended_s >= RECOVERY_WINDOW_S))));
     for (count, period) in [(keep.daily, day as fn(i64) -> i64), (keep.weekly, week)] {
         let mut periods: Vec<i64> = newest_first.iter().map(|b| period(b.record.begun_s)).collect();
         periods.dedup();
         for wanted in periods.into_iter().take(count.try_into().unwrap_or(usize::MAX)) {
-            retained.extend(name(most_reliable(&of(&|r| period(r.begun_s) == wanted))));
+            retained.extend(name(most_reliable(&backups_where(&|r| period(r.begun_s) == wanted))));
         }
     }
     retained
@@ -92,20 +92,21 @@ fn obsolete_binlogs(
     backups: &[ListedBackup],
     expired: &BTreeSet<&str>,
     binlogs: &[Binlog],
-    own: Ownership<'_>,
+    ownership: Ownership<'_>,
 ) -> Vec<Binlog> {
-    let oldest = |counts: &dyn Fn(&BackupRecord) -> bool| {
-        let stays = backups.iter().map(|b| &b.record).filter(|r| !expired.contains(r.name.as_str()) && counts(r));
-        stays.map(|r| r.begun_s).min()
+    let oldest = |is_relevant: &dyn Fn(&BackupRecord) -> bool| {
+        let remaining =
+            backups.iter().map(|b| &b.record).filter(|r| !expired.contains(r.name.as_str()) && is_relevant(r));
+        remaining.map(|r| r.begun_s).min()
     };
-    let (of_own, of_all) = (oldest(&|r| own.may_own(r)), oldest(&|_| true));
-    // A log without a cluster identity may belong to another cluster, if the target has another cluster's backups.
-    let alone = backups.iter().all(|b| own.owns(&b.record));
+    let (oldest_own, oldest_overall) = (oldest(&|r| ownership.may_own(r)), oldest(&|_| true));
+    // A log without a cluster ID may belong to another cluster, if the target has another cluster's backups.
+    let is_only_cluster = backups.iter().all(|b| ownership.owns(&b.record));
     let is_obsolete = |b: &&Binlog| {
         // Without any backup, the logs may belong to one that is in progress.
         let oldest = match &b.cluster {
-            Some(cluster) => of_own.filter(|_| own.cluster == Some(cluster)),
-            None => of_all.filter(|_| alone),
+            Some(cluster) => oldest_own.filter(|_| ownership.cluster == Some(cluster)),
+            None => oldest_overall.filter(|_| is_only_cluster),
         };
         oldest.is_some_and(|oldest| b.to_s < oldest)
     };
@@ -116,7 +117,7 @@ pub(crate) fn day(at_s: i64) -> i64 {
     at_s.div_euclid(86_400)
 }
 
-/// Weeks since some Monday.
+/// A week number that increases every Monday.
 pub(crate) fn week(at_s: i64) -> i64 {
     OffsetDateTime::from_unix_timestamp(at_s).map_or(0, |t| i64::from(t.to_julian_day()).div_euclid(7))
 }
@@ -188,14 +189,14 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn backups_that_may_lack_writes_displace_no_others() {
+    fn backups_taken_without_a_primary_do_not_expire_older_backups() {
         let mut all: Vec<_> = (0..6).map(|n| backup(MONDAY + n * 24 * HOUR, true)).collect();
         all[3..].iter_mut().for_each(|b| b.record.without_primary = true);
         assert_eq!(kept(Retention { daily: 2, weekly: 0 }, &all), [24, 48, 96, 120]);
     }
 
     #[test]
-    fn a_backup_after_a_mistake_does_not_displace_the_previous_one() {
+    fn recent_backups_and_the_24_hour_recovery_window_are_retained() {
         let keep = Retention { daily: 1, weekly: 0 };
         let all = [backup(MONDAY + 2 * HOUR, true), backup(MONDAY + 7 * HOUR, true)];
         assert_eq!(kept_at(keep, &all, MONDAY + 7 * HOUR), [2, 7]);
@@ -222,12 +223,16 @@ pub(crate) mod tests {
         };
         let logs =
             [log(None, -1), log(Some("lost"), -1), log(Some("this"), 0), log(Some("this"), 2), log(Some("this"), 3)];
-        let expired = |own| retention(keep, &all, &logs, own, MONDAY + 999 * HOUR).binlogs;
+        let expired = |ownership| retention(keep, &all, &logs, ownership, MONDAY + 999 * HOUR).binlogs;
         assert_eq!(expired(OWN), logs[2..4]);
-        assert_eq!(expired(Ownership { unproven: true, ..OWN }), logs[2..3], "the one without a name may need them");
-        // A host that does not know its cluster identity yet deletes nothing.
-        let untold = retention(keep, &all, &logs, Ownership { cluster: None, unproven: true }, MONDAY + 999 * HOUR);
-        assert_eq!(untold, Expired::default());
+        assert_eq!(
+            expired(Ownership { unproven: true, ..OWN }),
+            logs[2..3],
+            "the backup without a cluster ID may need them"
+        );
+        // A host that does not know its cluster ID yet deletes nothing.
+        let without_id = retention(keep, &all, &logs, Ownership { cluster: None, unproven: true }, MONDAY + 999 * HOUR);
+        assert_eq!(without_id, Expired::default());
     }
 
     #[test]
@@ -239,7 +244,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_held_backup_is_kept_until_it_expires_and_displaces_no_other() {
+    fn a_safety_backup_is_kept_until_its_hold_expires_and_uses_no_daily_slot() {
         let mut all = [backup(MONDAY, false), backup(MONDAY + HOUR, true), backup(MONDAY + 2 * HOUR, true)];
         let until = MONDAY + 900 * HOUR;
         all[1].record.held_until_s = Some(until);
@@ -250,14 +255,14 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn binary_logs_stay_as_long_as_a_backup_can_use_them() {
+    fn binlogs_are_retained_while_a_backup_can_use_them() {
         let log = |from_s, to_s| Binlog { host: "b".into(), from_s, to_s, sequence: 1, cluster: Some("this".into()) };
         let logs = [log(MONDAY - 900, MONDAY - 300), log(MONDAY - 300, MONDAY + 300), log(MONDAY + 300, MONDAY + 900)];
         let keep = Retention { daily: 1, weekly: 0 };
         assert_eq!(retention(keep, &[backup(MONDAY, true)], &logs, OWN, 0).binlogs, logs[..1]);
         assert_eq!(retention(keep, &[], &logs, OWN, 0).binlogs, []);
-        let nameless = logs.clone().map(|l| Binlog { cluster: None, ..l });
-        assert_eq!(retention(keep, &[backup(MONDAY, true)], &nameless, OWN, 0).binlogs, nameless[..1]);
+        let without_id = logs.clone().map(|l| Binlog { cluster: None, ..l });
+        assert_eq!(retention(keep, &[backup(MONDAY, true)], &without_id, OWN, 0).binlogs, without_id[..1]);
     }
 
     proptest! {
@@ -267,10 +272,10 @@ pub(crate) mod tests {
         ) {
             let all: Vec<_> = times.iter().map(|(t, v)| backup(MONDAY + t, *v)).collect();
             let expired = retention(Retention { daily, weekly }, &all, &[], OWN, MONDAY + 50_000_000).backups;
-            let stays = |b: &ListedBackup| !expired.contains(&b.record.name);
-            prop_assert!(all.last().is_some_and(stays));
-            prop_assert!(all.iter().rev().find(|b| b.verified.is_some()).is_none_or(stays));
-            prop_assert!(all.iter().filter(|b| stays(b)).count() as u32 <= daily + weekly + 2);
+            let is_kept = |b: &ListedBackup| !expired.contains(&b.record.name);
+            prop_assert!(all.last().is_some_and(is_kept));
+            prop_assert!(all.iter().rev().find(|b| b.verified.is_some()).is_none_or(is_kept));
+            prop_assert!(all.iter().filter(|b| is_kept(b)).count() as u32 <= daily + weekly + 2);
         }
     }
 }

@@ -6,11 +6,11 @@ use std::time::Duration;
 /// The state that a backup host reports about itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct BackupCandidate {
-    /// Its server works and has the data.
+    /// The server is running and has the data.
     pub serves: bool,
-    /// Clients write here.
+    /// The server is the writer or the primary.
     pub writes: bool,
-    /// A replica that must catch up first and may never do so, or a server whose rows may differ.
+    /// The server is a replica that may never catch up, or its data may have diverged.
     pub behind: bool,
 }
 
@@ -18,12 +18,12 @@ pub struct BackupCandidate {
 const STAGGER: Duration = Duration::from_secs(60);
 
 /// Selects one of the reachable hosts to take a backup now. `None` if none of them is serving.
-pub fn select_host(hosts: &[String], seen: &BTreeMap<String, BackupCandidate>) -> Option<String> {
-    let waits = hosts.iter().filter_map(|host| Some((start_delay(hosts, host, *seen.get(host)?)?, host)));
+pub fn select_host(hosts: &[String], candidates: &BTreeMap<String, BackupCandidate>) -> Option<String> {
+    let waits = hosts.iter().filter_map(|host| Some((start_delay(hosts, host, *candidates.get(host)?)?, host)));
     waits.min_by_key(|(wait, _)| *wait).map(|(_, host)| host.clone())
 }
 
-/// How long a host waits after the scheduled time. Hosts go in the order of `hosts`, except that the writer follows
+/// How long a host waits after the scheduled time. Hosts start in the order of `hosts`, except that the writer follows
 /// the others, and hosts that are behind come last. `None` if the host is not serving.
 pub fn start_delay(hosts: &[String], host: &str, state: BackupCandidate) -> Option<Duration> {
     let rank = hosts.iter().position(|m| m == host)?;
@@ -37,9 +37,9 @@ pub fn start_delay(hosts: &[String], host: &str, state: BackupCandidate) -> Opti
 }
 
 /// Whether a scheduled backup is still needed: none has started within the last half interval.
-pub fn is_due(now_s: i64, interval_s: u64, begun: impl IntoIterator<Item = i64>) -> bool {
+pub fn is_due(now_s: i64, interval_s: u64, start_times: impl IntoIterator<Item = i64>) -> bool {
     let half = i64::try_from(interval_s / 2).unwrap_or(i64::MAX);
-    begun.into_iter().all(|at_s| now_s - at_s >= half)
+    start_times.into_iter().all(|at_s| now_s - at_s >= half)
 }
 
 #[cfg(test)]
@@ -57,8 +57,8 @@ mod tests {
     #[test]
     fn the_writer_is_chosen_only_if_no_other_member_serves() {
         let choose = |all: [(bool, bool); 3]| {
-            let of = |(m, (s, w)): (String, (bool, bool))| (m, state(s, w));
-            select_host(&hosts(), &hosts().into_iter().zip(all).map(of).collect())
+            let candidate = |(m, (s, w)): (String, (bool, bool))| (m, state(s, w));
+            select_host(&hosts(), &hosts().into_iter().zip(all).map(candidate).collect())
         };
         assert_eq!(choose([(true, true), (true, false), (true, false)]).as_deref(), Some("b"));
         assert_eq!(choose([(true, true), (false, false), (true, false)]).as_deref(), Some("c"));
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replica_that_is_behind_comes_after_the_writer() {
+    fn the_writer_is_preferred_to_a_lagging_replica() {
         let behind = BackupCandidate { behind: true, ..state(true, false) };
         let choose =
             |all: [BackupCandidate; 3]| select_host(&hosts(), &hosts().into_iter().zip(all).collect()).unwrap();
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn hosts_wait_in_order_and_the_writer_waits_longest() {
+    fn start_delays_follow_the_host_order_with_the_writer_last() {
         let wait = |host, serves, writes| start_delay(&hosts(), host, state(serves, writes)).map(|d| d.as_secs());
         assert_eq!((wait("a", true, false), wait("b", true, false)), (Some(0), Some(60)));
         assert_eq!((wait("a", true, true), wait("c", false, false)), (Some(180), None));
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn a_backup_that_another_host_began_is_enough() {
+    fn no_backup_is_due_if_one_started_within_half_the_interval() {
         assert!(is_due(10_000, 3600, [8000]));
         assert!(!is_due(10_000, 3600, [8000, 9000]));
         assert!(is_due(10_000, 3600, []));

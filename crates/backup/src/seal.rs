@@ -1,12 +1,12 @@
 //! The format of an object at the target: compressed, encrypted to the cluster's key, and authenticated with a MAC.
 //!
 //! ```text
-//! age(zstd(data)) ‖ HMAC-SHA256(seal, name ‖ 0 ‖ age(zstd(data)))
+//! age(zstd(data)) ‖ HMAC-SHA256(mac_key, name ‖ 0 ‖ age(zstd(data)))
 //! ```
 //!
 //! age provides confidentiality and detects modification. But anyone can encrypt to a public key, so the MAC proves
-//! that a host of the cluster wrote the object, and binds it to its name. The MAC key (the seal) is derived from the
-//! private key, so only the private key must be kept.
+//! that a host of the cluster wrote the object, and binds it to its name. The MAC key is derived from the private key,
+//! so only the private key must be kept.
 
 use std::io::{self, Read, Write};
 
@@ -17,7 +17,7 @@ use sha2::Sha256;
 
 /// The length of the MAC at the end of an object.
 pub const MAC_BYTES: usize = 32;
-/// zstd's own default: a third of the size at several hundred MB/s.
+/// zstd's default level. It compresses to about a third, at several hundred MB/s.
 const ZSTD_LEVEL: i32 = 3;
 /// The context string for deriving the MAC key.
 const MAC_KEY_CONTEXT: &[u8] = b"quorate backup seal v1";
@@ -38,7 +38,7 @@ pub enum SealError {
     Io(#[from] io::Error),
 }
 
-/// A new private key.
+/// Generates a private key, which age calls an identity.
 #[expect(deprecated, reason = "released versions and the age CLI in Debian read only X25519")]
 pub fn new_identity() -> Secret {
     Secret::new(age::x25519::Identity::generate().to_string().expose_secret().to_owned())
@@ -68,7 +68,7 @@ pub fn first_identity(identity: &Secret) -> Result<Secret, SealError> {
     Ok(Secret::new(parse(identity)?.to_string().expose_secret().to_owned()))
 }
 
-/// The public key that goes with a private one.
+/// The public key of an identity, which age calls a recipient.
 pub fn recipient(identity: &Secret) -> Result<String, SealError> {
     Ok(parse(identity)?.to_public().to_string())
 }
@@ -86,8 +86,8 @@ fn new_mac(key: &[u8]) -> HmacSha256 {
     HmacSha256::new_from_slice(key).unwrap_or_else(|_| HmacSha256::new(&Default::default()))
 }
 
-fn start_mac(seal: &Secret, name: &str) -> HmacSha256 {
-    let mut hash = new_mac(seal.expose().as_bytes());
+fn start_mac(mac_key: &Secret, name: &str) -> HmacSha256 {
+    let mut hash = new_mac(mac_key.expose().as_bytes());
     hash.update(name.as_bytes());
     hash.update(&[0]);
     hash
@@ -102,20 +102,20 @@ pub struct Sealer<W: Write> {
 impl<W: Write> Sealer<W> {
     /// Starts the object `name`.
     #[expect(deprecated, reason = "released versions and the age CLI in Debian read only X25519")]
-    pub fn new(target: W, name: &str, recipient: &str, seal: &Secret) -> Result<Self, SealError> {
+    pub fn new(target: W, name: &str, recipient: &str, mac_key: &Secret) -> Result<Self, SealError> {
         let recipient: age::x25519::Recipient = recipient.parse().map_err(|_| SealError::Recipient)?;
         let encryptor = age::Encryptor::with_recipients(std::iter::once(&recipient as &dyn age::Recipient))
             .map_err(|_| SealError::Recipient)?;
-        let encrypted = encryptor.wrap_output(MacWriter { target, hash: start_mac(seal, name), written: 0 })?;
+        let encrypted = encryptor.wrap_output(MacWriter { target, hash: start_mac(mac_key, name), written: 0 })?;
         Ok(Self { encoder: zstd::Encoder::new(encrypted, ZSTD_LEVEL)?, raw: 0 })
     }
 
     /// Appends the MAC. Returns the writer, the raw size and the stored size.
     pub fn finish(self) -> Result<(W, u64, u64), SealError> {
-        let mut marked = self.encoder.finish()?.finish()?;
-        let mark = marked.hash.clone().finalize().into_bytes();
-        marked.target.write_all(&mark)?;
-        Ok((marked.target, self.raw, marked.written + MAC_BYTES as u64))
+        let mut writer = self.encoder.finish()?.finish()?;
+        let mac = writer.hash.clone().finalize().into_bytes();
+        writer.target.write_all(&mac)?;
+        Ok((writer.target, self.raw, writer.written + MAC_BYTES as u64))
     }
 }
 
@@ -194,7 +194,7 @@ fn classify_io_error(error: io::Error) -> SealError {
     }
 }
 
-/// All but the last [`MAC_BYTES`] bytes of an object.
+/// Reads all but the last [`MAC_BYTES`] bytes of an object.
 struct MacReader<R> {
     target: R,
     hash: HmacSha256,
@@ -207,8 +207,8 @@ impl<R: Read> MacReader<R> {
     /// Checks that no data remains, and verifies the MAC.
     fn verify(mut self) -> Result<(), SealError> {
         let rest = io::copy(&mut self, &mut io::sink()).map_err(classify_io_error)?;
-        let right = self.hash.verify_slice(&self.lookahead).is_ok();
-        if rest == 0 && right { Ok(()) } else { Err(SealError::Tampered) }
+        let is_valid = self.hash.verify_slice(&self.lookahead).is_ok();
+        if rest == 0 && is_valid { Ok(()) } else { Err(SealError::Tampered) }
     }
 }
 
@@ -236,10 +236,10 @@ mod tests {
     use super::*;
 
     fn sealed(data: &[u8], name: &str, identity: &Secret) -> Vec<u8> {
-        let (recipient, seal) = (recipient(identity).unwrap(), derive_mac_key(identity).unwrap());
-        let mut sealer = Sealer::new(Vec::new(), name, &recipient, &seal).unwrap();
-        sealer.write_all(data).unwrap();
-        let (object, raw, stored) = sealer.finish().unwrap();
+        let (recipient, mac_key) = (recipient(identity).unwrap(), derive_mac_key(identity).unwrap());
+        let mut encryptor = Sealer::new(Vec::new(), name, &recipient, &mac_key).unwrap();
+        encryptor.write_all(data).unwrap();
+        let (object, raw, stored) = encryptor.finish().unwrap();
         assert_eq!((raw, stored), (data.len() as u64, object.len() as u64));
         object
     }
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn backups_of_earlier_versions_are_opened() {
+    fn a_backup_in_format_1_is_decrypted() {
         let key = Secret::new(include_str!("../fixtures/format-1.key").to_owned());
         let object = include_bytes!("../fixtures/format-1.age");
         let data: Vec<u8> = (0..40_000u32).flat_map(|n| n.wrapping_mul(2_654_435_761).to_le_bytes()).collect();
@@ -294,7 +294,7 @@ mod tests {
 
     /// That version had its own implementation of the age format. The backup spans two encrypted chunks.
     #[test]
-    fn a_backup_of_dba2f92f_is_opened() {
+    fn a_backup_from_version_dba2f92f_is_decrypted() {
         let key = Secret::new(include_str!("../fixtures/dba2f92f.key").to_owned());
         let name = "files/20261231T195013Z-node3-b7d208f95a418c05.age";
         let archive = opened(include_bytes!("../fixtures/dba2f92f.age"), name, &key).unwrap();

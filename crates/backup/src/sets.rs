@@ -1,38 +1,42 @@
 //! Naming, selection and retention of a platform's backup sets.
 //!
 //! ```text
-//! platform/20261120T023000Z-5f0c91d27a3be846.json     names its parts, which retention keeps as long as it exists
+//! platform/20261120T023000Z-5f0c91d27a3be846.json     lists the set's backups, which are retained while it exists
 //! ```
 
 use wire::backup::{BackupSet, SetReason};
 
 pub const PREFIX: &str = "platform/";
-/// For each reason, so that frequent manual sets do not displace the one from before an upgrade.
+/// The limit applies per reason, so that frequent manual sets do not evict the set from before an upgrade.
 const SETS_PER_REASON: usize = 3;
 
 pub fn object(name: &str, cluster: &str) -> String {
     format!("{PREFIX}{name}-{cluster}.json")
 }
 
-/// The name of the set, and the identity of its cluster.
+/// Returns the set's name and its cluster ID.
 pub fn parse_object_name(object: &str) -> Option<(&str, &str)> {
     object.strip_prefix(PREFIX)?.strip_suffix(".json")?.split_once('-')
 }
 
-/// The default of a restore. It prefers this cluster's sets, then those of a finished release, and is never a safety set.
+/// The default set for a restore. This cluster's sets come first, then those of a completed release. Safety sets, which
+/// are taken before a restore, are never selected.
 pub fn latest(sets: &[BackupSet]) -> Option<&BackupSet> {
     let candidates = sets.iter().filter(|set| set.reason != SetReason::Restore);
     candidates.max_by_key(|set| (!set.of_another, set.complete, set.taken_s))
 }
 
-/// The sets to delete after one was taken for `reason`. A safety set displaces none, because any may be about to be restored.
+/// The sets to delete after one was taken for `reason`. A safety set evicts none, because any of them may be about to
+/// be restored.
 pub fn outdated(sets: &[BackupSet], reason: SetReason) -> Vec<&BackupSet> {
-    let own = || sets.iter().filter(|set| !set.of_another && reason != SetReason::Restore);
-    let successors = |set: &BackupSet| {
-        // Sets of a failed release never displace one that works.
-        own().filter(|it| it.reason == set.reason && it.taken_s > set.taken_s && it.complete >= set.complete).count()
+    let own_sets = || sets.iter().filter(|set| !set.of_another && reason != SetReason::Restore);
+    let newer_count = |set: &BackupSet| {
+        // Sets of a failed release never evict a set of a working release.
+        own_sets()
+            .filter(|it| it.reason == set.reason && it.taken_s > set.taken_s && it.complete >= set.complete)
+            .count()
     };
-    own().filter(|set| successors(set) >= SETS_PER_REASON).collect()
+    own_sets().filter(|set| newer_count(set) >= SETS_PER_REASON).collect()
 }
 
 #[cfg(test)]
@@ -59,28 +63,28 @@ mod tests {
     }
 
     #[test]
-    fn an_object_names_its_set_and_its_cluster() {
+    fn object_names_round_trip() {
         assert_eq!(parse_object_name(&object("20261120T023000Z", "5f0c")), Some(("20261120T023000Z", "5f0c")));
         assert_eq!(parse_object_name("platform/notes.txt"), None);
     }
 
     #[test]
-    fn only_newer_working_sets_of_the_same_reason_displace_a_set() {
-        let gone = |sets: &[BackupSet], reason| Vec::from_iter(outdated(sets, reason).iter().map(|set| set.taken_s));
+    fn only_newer_complete_sets_with_the_same_reason_expire_a_set() {
+        let deleted = |sets: &[BackupSet], reason| Vec::from_iter(outdated(sets, reason).iter().map(|set| set.taken_s));
         let mut all = sets(&[Upgrade, Manual, Manual, Manual, Manual]);
-        assert_eq!(gone(&all, Manual), [1]);
-        assert_eq!(gone(&all, Restore), [0; 0]);
+        assert_eq!(deleted(&all, Manual), [1]);
+        assert_eq!(deleted(&all, Restore), [0; 0]);
         all[4].complete = false;
-        assert_eq!(gone(&all, Manual), [0; 0]);
+        assert_eq!(deleted(&all, Manual), [0; 0]);
         (all[4].complete, all[1].of_another) = (true, true);
-        assert_eq!(gone(&all, Manual), [0; 0]);
+        assert_eq!(deleted(&all, Manual), [0; 0]);
     }
 
     #[test]
-    fn the_latest_set_is_a_working_one_of_this_cluster() {
+    fn latest_prefers_complete_sets_of_this_cluster() {
         let mut all = sets(&[Manual, Upgrade, Manual, Manual, Restore]);
         (all[2].complete, all[3].of_another) = (false, true);
-        let of = |sets: &[BackupSet]| latest(sets).map(|set| set.taken_s);
-        assert_eq!([0, 2, 3, 4].map(|from| of(&all[from..])), [Some(1), Some(2), Some(3), None]);
+        let latest_time = |sets: &[BackupSet]| latest(sets).map(|set| set.taken_s);
+        assert_eq!([0, 2, 3, 4].map(|from| latest_time(&all[from..])), [Some(1), Some(2), Some(3), None]);
     }
 }

@@ -2,7 +2,7 @@
 //! backups.
 //!
 //! ```text
-//! etcd/20261120T023000Z-node2-5f0c91d27a3be846.age     time, host and cluster identity
+//! etcd/20261120T023000Z-node2-5f0c91d27a3be846.age     time, host and cluster ID
 //! kubernetes/…                                         the same for Kubernetes' etcd; `.pki` has its CAs
 //! ```
 
@@ -19,7 +19,7 @@ pub const INTERVAL_S: i64 = 3600;
 const STAGGER_S: i64 = 600;
 /// Every snapshot is kept this long.
 const RECENT_S: i64 = 24 * 3600;
-/// The age at which snapshots are reported as late.
+/// The minimum age at which the latest snapshot is reported as overdue.
 const LATE_S: i64 = 3 * INTERVAL_S;
 
 /// One snapshot at the target.
@@ -28,21 +28,21 @@ pub struct Snapshot {
     /// Seconds since 1970.
     pub taken_s: i64,
     pub host: String,
-    /// The identity of its cluster, among clusters with the same name.
+    /// The cluster ID, which distinguishes clusters with the same name.
     pub cluster: String,
 }
 
-/// The prefix of their object names.
-pub fn folder(of: EtcdInstance) -> &'static str {
-    match of {
+/// The prefix of the snapshots' object names.
+pub fn folder(instance: EtcdInstance) -> &'static str {
+    match instance {
         EtcdInstance::Cluster => "etcd/",
         EtcdInstance::Kubernetes => "kubernetes/",
     }
 }
 
 impl Snapshot {
-    pub fn object(&self, of: EtcdInstance) -> String {
-        format!("{}{}-{}.age", folder(of), self.name(), self.cluster)
+    pub fn object(&self, instance: EtcdInstance) -> String {
+        format!("{}{}-{}.age", folder(instance), self.name(), self.cluster)
     }
 
     /// The object with the Kubernetes CAs that belong to this snapshot.
@@ -55,18 +55,18 @@ impl Snapshot {
         format!("{}-{}", format_timestamp(self.taken_s), self.host)
     }
 
-    pub fn from_object_name(of: EtcdInstance, object: &str) -> Option<Self> {
-        let (name, cluster) = object.strip_prefix(folder(of))?.strip_suffix(".age")?.rsplit_once('-')?;
+    pub fn from_object_name(instance: EtcdInstance, object: &str) -> Option<Self> {
+        let (name, cluster) = object.strip_prefix(folder(instance))?.strip_suffix(".age")?.rsplit_once('-')?;
         let (time, host) = name.split_once('-')?;
         Some(Self { taken_s: parse_timestamp(time)?, host: host.to_owned(), cluster: cluster.to_owned() })
     }
 }
 
 /// Whether this host takes a snapshot now. The first host takes one every hour, and the others only if it has not.
-/// `asked_s` is when snapshots were configured, and applies until there is one.
-pub fn is_due(rank: usize, latest_s: Option<i64>, asked_s: i64, now_s: i64) -> bool {
-    let turn = i64::try_from(rank).unwrap_or(i64::MAX).saturating_mul(STAGGER_S);
-    now_s - latest_s.map_or(asked_s, |latest| latest.saturating_add(INTERVAL_S)) >= turn
+/// `configured_s` is when snapshots were configured, and applies until there is one.
+pub fn is_due(rank: usize, latest_s: Option<i64>, configured_s: i64, now_s: i64) -> bool {
+    let delay_s = i64::try_from(rank).unwrap_or(i64::MAX).saturating_mul(STAGGER_S);
+    now_s - latest_s.map_or(configured_s, |latest| latest.saturating_add(INTERVAL_S)) >= delay_s
 }
 
 /// Returns `last_s` if the next snapshot is overdue. Snapshots are taken when binary logs are archived, which may be
@@ -86,8 +86,8 @@ pub fn outdated<'s>(keep: Retention, all: &'s [Snapshot], cluster: &str, now_s: 
         last.truncate(count.try_into().unwrap_or(usize::MAX));
         last
     };
-    let stay = [last_of(keep.daily.max(1), day), last_of(keep.weekly, week)].concat();
-    newest_first.iter().copied().filter(|s| now_s - s.taken_s >= RECENT_S && !stay.contains(s)).collect()
+    let kept = [last_of(keep.daily.max(1), day), last_of(keep.weekly, week)].concat();
+    newest_first.iter().copied().filter(|s| now_s - s.taken_s >= RECENT_S && !kept.contains(s)).collect()
 }
 
 /// Verifies that a snapshot is intact: etcd appends the SHA-256 digest of its content.
@@ -103,12 +103,11 @@ const DIGEST: usize = 32;
 const PAGE: u64 = 512;
 
 impl SnapshotVerifier {
-    /// Hashes the next bytes.
     pub fn update(&mut self, bytes: &[u8]) {
         self.bytes += bytes.len() as u64;
         self.last.extend_from_slice(bytes);
-        let sure = self.last.len().saturating_sub(DIGEST);
-        self.digest.update(self.last.drain(..sure).as_slice());
+        let content_len = self.last.len().saturating_sub(DIGEST);
+        self.digest.update(self.last.drain(..content_len).as_slice());
     }
 
     pub fn is_intact(self) -> bool {
@@ -154,11 +153,11 @@ mod tests {
     fn retention_keeps_24_hours_and_the_last_of_each_day_and_week() {
         let all: Vec<_> = (0..24 * 30).map(at).collect();
         let now_s = MONDAY + 24 * 30 * HOUR;
-        let gone = outdated(Retention { daily: 2, weekly: 3 }, &all, "5f0c", now_s);
-        let stay: Vec<_> = all.iter().filter(|s| !gone.contains(s)).map(|s| (s.taken_s - MONDAY) / HOUR).collect();
+        let deleted = outdated(Retention { daily: 2, weekly: 3 }, &all, "5f0c", now_s);
+        let kept: Vec<_> = all.iter().filter(|s| !deleted.contains(s)).map(|s| (s.taken_s - MONDAY) / HOUR).collect();
         // The thirty days end on a Tuesday. Kept: the last of two Sundays and of Monday, and the last 24 hours.
         let hours: Vec<_> = [24 * 21 - 1, 24 * 28 - 1, 24 * 29 - 1].into_iter().chain(24 * 29 + 1..24 * 30).collect();
-        assert_eq!(stay, hours);
+        assert_eq!(kept, hours);
         assert_eq!(outdated(Retention { daily: 0, weekly: 0 }, &all, "another", now_s), Vec::<&Snapshot>::new());
         assert_eq!(outdated(Retention { daily: 0, weekly: 0 }, &all[..1], "5f0c", now_s), Vec::<&Snapshot>::new());
     }
@@ -166,16 +165,16 @@ mod tests {
     #[test]
     fn only_an_intact_snapshot_passes_verification() {
         let data = vec![7; 1024];
-        let whole = [data.clone(), Sha256::digest(&data).to_vec()].concat();
-        let proved = |bytes: &[u8], pieces: usize| {
-            let mut proof = SnapshotVerifier::default();
-            bytes.chunks(pieces).for_each(|piece| proof.update(piece));
-            proof.is_intact()
+        let intact = [data.clone(), Sha256::digest(&data).to_vec()].concat();
+        let verifies = |bytes: &[u8], chunk_size: usize| {
+            let mut verifier = SnapshotVerifier::default();
+            bytes.chunks(chunk_size).for_each(|chunk| verifier.update(chunk));
+            verifier.is_intact()
         };
-        assert!(proved(&whole, 5) && proved(&whole, 4096));
-        assert!(!proved(&whole[..1024], 100) && !proved(&data, 512) && !proved(b"", 1));
-        let mut damaged = whole;
+        assert!(verifies(&intact, 5) && verifies(&intact, 4096));
+        assert!(!verifies(&intact[..1024], 100) && !verifies(&data, 512) && !verifies(b"", 1));
+        let mut damaged = intact;
         damaged[3] = 8;
-        assert!(!proved(&damaged, 100));
+        assert!(!verifies(&damaged, 100));
     }
 }

@@ -13,12 +13,11 @@ use wire::backup::{BackupRecord, Until};
 use crate::replay::Gap;
 
 pub(crate) const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
-/// Time, kind, server, length, position of the next one, flags.
+/// The fields are: timestamp, event type, server ID, length, offset of the next event, and flags.
 pub(crate) const HEADER: usize = 19;
 /// The header and the GTID.
 const GTID_HEADER: usize = HEADER + 13;
 
-/// Kinds of events.
 const STOP: u8 = 3;
 const ROTATE: u8 = 4;
 pub(crate) const FORMAT: u8 = 15;
@@ -32,7 +31,7 @@ pub(crate) const ENCRYPTION: u8 = 164;
 pub struct Position {
     /// The log's sequence number and the byte offset, valid only in the logs of the host that was backed up.
     pub at: Option<(u32, u64)>,
-    /// The last transaction of each domain; empty where nothing was logged before.
+    /// The last transaction of each domain; empty if nothing had been logged.
     pub gtid: String,
 }
 
@@ -64,7 +63,7 @@ impl std::fmt::Display for Gtid {
 /// The last transaction of each domain.
 pub(crate) type GtidPosition = BTreeMap<u32, Gtid>;
 
-/// As `--until` takes it.
+/// Formats a position in the syntax of `--until`.
 pub(crate) fn position_text(position: &GtidPosition) -> String {
     position.values().map(Gtid::to_string).collect::<Vec<_>>().join(",")
 }
@@ -75,8 +74,8 @@ pub(crate) fn is_past(record: &BackupRecord, until: &Until) -> bool {
 }
 
 fn gtids(text: &str) -> impl Iterator<Item = Gtid> {
-    text.split(',').filter_map(|one| {
-        let mut parts = one.trim().splitn(3, '-');
+    text.split(',').filter_map(|entry| {
+        let mut parts = entry.trim().splitn(3, '-');
         let (domain, server, number) = (parts.next()?, parts.next()?, parts.next()?);
         Some(Gtid { domain: domain.parse().ok()?, server: server.parse().ok()?, number: number.parse().ok()? })
     })
@@ -100,35 +99,34 @@ pub struct Window {
     ended: bool,
     /// Time of the last transaction, in seconds since 1970.
     pub reached_s: Option<i64>,
-    /// The number of replayed transactions.
     pub transactions: u64,
 }
 
 impl Window {
-    /// A window that includes every transaction.
+    /// A range that includes every transaction.
     pub fn everything() -> Self {
         Self::default()
     }
 
-    /// From a backup's position to the recovery target. `own` means that the logs are from the host that was backed up,
-    /// and start at that position.
-    pub fn new(position: &Position, own: bool, until: &Until) -> Result<Self, Gap> {
-        let has: BTreeMap<u32, u64> = gtids(&position.gtid).map(|g| (g.domain, g.number)).collect();
+    /// From a backup's position to the recovery target. `is_same_host` means that the logs are from the host that was
+    /// backed up, and start at that position.
+    pub fn new(position: &Position, is_same_host: bool, until: &Until) -> Result<Self, Gap> {
+        let in_backup: BTreeMap<u32, u64> = gtids(&position.gtid).map(|g| (g.domain, g.number)).collect();
         let mut last = match until {
             Until::Gtid(wanted) => Some(gtids(wanted).map(|g| (g.domain, g.number)).collect::<BTreeMap<_, _>>()),
             _ => None,
         };
         let limits = last.clone().unwrap_or_default();
         if let Some(last) = &mut last {
-            if last.iter().any(|(domain, number)| has.get(domain).is_some_and(|has| has > number)) {
+            if last.iter().any(|(domain, number)| in_backup.get(domain).is_some_and(|in_backup| in_backup > number)) {
                 return Err(Gap::Before);
             }
-            last.retain(|domain, number| has.get(domain) != Some(number));
+            last.retain(|domain, number| in_backup.get(domain) != Some(number));
         }
         Ok(Self {
             ended: *until == Until::Backup || last.as_ref().is_some_and(BTreeMap::is_empty),
             reached: gtids(&position.gtid).map(|g| (g.domain, g)).collect(),
-            has: if own && position.at.is_some() { BTreeMap::new() } else { has },
+            has: if is_same_host && position.at.is_some() { BTreeMap::new() } else { in_backup },
             before_s: if let Until::Time(at_s) = until { Some(*at_s) } else { None },
             last,
             limits,
@@ -146,11 +144,11 @@ impl Window {
 
     /// Whether the target names a transaction that the logs did not contain.
     ///
-    /// A position may name the local domain of a Galera member, which the logs of the others lack. Such a domain does not
-    /// count once the logs have passed the target in another one.
+    /// A position may name the local domain of a Galera member, which the other members' logs lack. Such a domain is
+    /// ignored once the logs have passed the target in another domain.
     pub fn missed(&self) -> bool {
-        let counts = |domain: &u32| !self.has_passed_limit || self.replayed.contains(domain);
-        !self.ended && self.last.iter().flat_map(BTreeMap::keys).any(counts)
+        let is_required = |domain: &u32| !self.has_passed_limit || self.replayed.contains(domain);
+        !self.ended && self.last.iter().flat_map(BTreeMap::keys).any(is_required)
     }
 
     /// The last transaction of each domain, including those in the backup.
@@ -176,7 +174,7 @@ impl Window {
             last.remove(&gtid.domain);
             self.ended = last.is_empty();
         }
-        // A domain that the target does not name ends where the first of the others does.
+        // A domain that is absent from the target ends as soon as any other domain passes its limit.
         if limit.map_or(self.has_passed_limit, |limit| gtid.number > limit) {
             self.has_passed_limit = true;
             return false;
@@ -189,7 +187,7 @@ impl Window {
     }
 }
 
-/// Forwards the events of a binary log that are within a [`Window`].
+/// Forwards the events of a binary log that are within a [`ReplayRange`].
 pub struct BinlogFilter<'a, W> {
     to: W,
     window: &'a mut Window,
@@ -202,7 +200,6 @@ pub struct BinlogFilter<'a, W> {
     /// The remaining bytes of the event, and whether they are forwarded.
     rest: u64,
     is_forwarded: bool,
-    /// Whether the current transaction is forwarded.
     applies: bool,
 }
 
@@ -221,7 +218,7 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
         Ok(self.to)
     }
 
-    /// Classifies the buffered start of an event, or asks for more of it.
+    /// Classifies the buffered start of an event, or waits for more of it.
     fn classify(&mut self) -> io::Result<()> {
         if self.at == 0 {
             if self.head != MAGIC {
@@ -230,10 +227,10 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
             return self.begin_event(MAGIC.len() as u64, true);
         }
         let number = |from: usize, bytes: usize| {
-            let of = self.head.get(from..from + bytes).unwrap_or_default();
-            of.iter().rev().fold(0u64, |number, byte| number << 8 | u64::from(*byte))
+            let field = self.head.get(from..from + bytes).unwrap_or_default();
+            field.iter().rev().fold(0u64, |number, byte| number << 8 | u64::from(*byte))
         };
-        let part = |from| u32::try_from(number(from, 4)).unwrap_or_default();
+        let read_u32 = |from| u32::try_from(number(from, 4)).unwrap_or_default();
         let (kind, length) = (self.head.get(4).copied(), number(9, 4));
         if length < self.head.len() as u64 {
             return Err(invalid_log("an event is shorter than its header"));
@@ -244,8 +241,8 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
                 return Ok(());
             }
             Some(GTID) => {
-                let gtid = Gtid { number: number(19, 8), domain: part(27), server: part(5) };
-                self.applies = self.at >= self.from && self.window.should_apply(i64::from(part(0)), gtid);
+                let gtid = Gtid { number: number(19, 8), domain: read_u32(27), server: read_u32(5) };
+                self.applies = self.at >= self.from && self.window.should_apply(i64::from(read_u32(0)), gtid);
                 self.applies
             }
             Some(FORMAT) => true,
@@ -294,8 +291,8 @@ impl<W: Write> Write for BinlogFilter<'_, W> {
     }
 }
 
-pub(crate) fn invalid_log(what: &str) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, format!("the binary log cannot be read: {what}"))
+pub(crate) fn invalid_log(reason: &str) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, format!("the binary log cannot be read: {reason}"))
 }
 
 #[cfg(test)]
@@ -335,14 +332,14 @@ mod tests {
     }
 
     /// The forwarded transactions, the position reached, and the window.
-    fn run_filter(position: &str, own: bool, until: &Until, from: u64) -> (Vec<String>, String, Window) {
-        let mut window = Window::new(&Position::parse(position), own, until).unwrap();
-        let mut sieve = BinlogFilter::new(Vec::new(), &mut window, from);
+    fn run_filter(position: &str, is_same_host: bool, until: &Until, from: u64) -> (Vec<String>, String, Window) {
+        let mut window = Window::new(&Position::parse(position), is_same_host, until).unwrap();
+        let mut filter = BinlogFilter::new(Vec::new(), &mut window, from);
         // The chunks do not align with events.
-        for piece in log().chunks(7) {
-            sieve.write_all(piece).unwrap();
+        for chunk in log().chunks(7) {
+            filter.write_all(chunk).unwrap();
         }
-        let forwarded = sieve.finish().unwrap();
+        let forwarded = filter.finish().unwrap();
         assert!(forwarded.starts_with(&MAGIC) && !forwarded.ends_with(b"next"));
         let text = String::from_utf8_lossy(&forwarded).into_owned();
         let names = text.split('<').skip(1).filter_map(|t| Some(t.split_once('>')?.0.to_owned())).collect();
@@ -357,8 +354,8 @@ mod tests {
         assert_eq!((window.reached_s, window.transactions, window.ended()), (Some(103), 3, false));
         let third = log().windows(5).position(|w| w == b"<1-2-").unwrap() as u64 - 60;
         let (names, ..) = run_filter("mariadb-bin.000004\t500\t0-1-7", true, &latest, third);
-        assert_eq!(names, ["1-2-3", "0-2-9"], "the byte counts in the host's own logs");
-        assert_eq!(run_filter("", false, &latest, 0).0.len(), 4, "nothing was logged before the copy");
+        assert_eq!(names, ["1-2-3", "0-2-9"], "the byte offset applies to the host's own logs");
+        assert_eq!(run_filter("", false, &latest, 0).0.len(), 4, "nothing was logged before the backup");
     }
 
     #[test]
@@ -369,7 +366,7 @@ mod tests {
         let (names, _, window) = until(Until::Gtid("0-1-8".into()));
         assert_eq!((names, window.missed()), (vec!["0-1-8".to_owned()], false));
         assert_eq!(until(Until::Gtid("0-1-8,1-2-3".into())).0, ["0-1-8", "1-2-3"]);
-        assert_eq!(until(Until::Gtid("0-1-7".into())).0.len(), 0, "the copy has it already");
+        assert_eq!(until(Until::Gtid("0-1-7".into())).0.len(), 0, "the backup already has it");
         assert!(until(Until::Gtid("0-1-70".into())).2.missed());
         let before = Window::new(&Position::parse("a.000004\t500\t0-1-7"), true, &Until::Gtid("0-1-6".into()));
         assert_eq!(before.err(), Some(Gap::Before));
@@ -396,8 +393,8 @@ mod tests {
     fn truncated_encrypted_and_invalid_logs_are_rejected() {
         let read = |bytes: &[u8]| {
             let mut window = Window::new(&Position::default(), false, &Until::Latest).unwrap();
-            let mut sieve = BinlogFilter::new(io::sink(), &mut window, 0);
-            sieve.write_all(bytes).and_then(|()| sieve.finish().map(|_| ()))
+            let mut filter = BinlogFilter::new(io::sink(), &mut window, 0);
+            filter.write_all(bytes).and_then(|()| filter.finish().map(|_| ()))
         };
         read(&log()).unwrap();
         let encrypted = [&log()[..], &event(1, ENCRYPTION, 1, b"key")].concat();

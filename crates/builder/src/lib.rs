@@ -1,5 +1,5 @@
 //! Builds engine images and bundles. This needs Debian's tools, unlike reading them with `engine-image` and `bundle`.
-//! On other systems than Linux, only bundles without packages and Kubernetes releases can be built.
+//! On systems other than Linux, only bundles without packages and Kubernetes releases can be built.
 #![allow(clippy::disallowed_methods)] // Packages are fetched and unpacked by system programs.
 
 pub mod bundles;

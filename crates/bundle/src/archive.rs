@@ -51,9 +51,9 @@ pub fn header(name: &str, size: u64) -> io::Result<Header> {
 }
 
 /// The entry whose header is at this offset. `None` at the end of the archive.
-pub(crate) fn entry(parts: &Parts, at: u64) -> io::Result<Option<Entry>> {
+pub(crate) fn entry(parts: &Parts, offset: u64) -> io::Result<Option<Entry>> {
     let mut header = Header::new_old();
-    parts.read(at, BLOCK).read_exact(header.as_mut_bytes())?;
+    parts.read(offset, BLOCK).read_exact(header.as_mut_bytes())?;
     if header.as_bytes().iter().all(|byte| *byte == 0) {
         return Ok(None);
     }
@@ -64,26 +64,26 @@ pub(crate) fn entry(parts: &Parts, at: u64) -> io::Result<Option<Entry>> {
     }
     let name = String::from_utf8_lossy(&header.path_bytes()).into_owned();
     let name = name.strip_prefix("./").unwrap_or(&name).to_owned();
-    Ok(Some(Entry { name, kind: header.entry_type(), at: at + BLOCK, size: header.entry_size()? }))
+    Ok(Some(Entry { name, kind: header.entry_type(), at: offset + BLOCK, size: header.entry_size()? }))
 }
 
 /// Iterates until the end, or until the first unreadable entry, whose offset is returned with the error.
 pub fn entries(parts: &Parts) -> impl Iterator<Item = Result<Entry, (u64, io::Error)>> {
     let mut next = Some(0);
     std::iter::from_fn(move || {
-        let at = next.take()?;
-        let found = entry(parts, at).map_err(|error| (at, error)).transpose()?;
+        let offset = next.take()?;
+        let found = entry(parts, offset).map_err(|error| (offset, error)).transpose()?;
         next = found.as_ref().ok().map(Entry::end);
         Some(found)
     })
 }
 
-/// Reads to the end. Fails if there are more than `most` bytes.
-pub fn read_limited(most: u64, from: impl Read) -> io::Result<Vec<u8>> {
+/// Reads to the end. Fails if there are more than `max_bytes`.
+pub fn read_limited(max_bytes: u64, reader: impl Read) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    from.take(most + 1).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > most {
-        return Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("more than {} MiB", most >> 20)));
+    reader.take(max_bytes + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > max_bytes {
+        return Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("more than {} MiB", max_bytes >> 20)));
     }
     Ok(bytes)
 }

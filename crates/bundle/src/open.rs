@@ -15,11 +15,11 @@ use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, read_limited};
 use crate::parts::Parts;
 use crate::read_error;
 
-/// The limit of images and files. Each takes one or a few inodes on the hosts.
+/// The maximum number of images and files. Each takes one or a few inodes on the hosts.
 pub const MAX_ITEMS: usize = 100_000;
-/// The limit of blobs in the archive, and of the layers of all images together.
+/// The maximum number of blobs in the archive, and of layers in all images together.
 const MAX_BLOBS: usize = 400_000;
-/// The limit of manifest bytes that are read. A manifest counts once per reference.
+/// The maximum number of manifest bytes that are read. A manifest is counted once per reference.
 const MAX_TOTAL_MANIFEST_BYTES: u64 = 512 << 20;
 const URL_ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
 
@@ -44,7 +44,7 @@ pub struct Bundle {
     blobs: BTreeMap<Digest, Entry>,
 }
 
-/// The annotation of the index that names [`Bundle::left_out`].
+/// The index annotation that lists the omitted blobs.
 pub const LEFT_OUT: &str = "dev.quorate.left-out";
 
 /// The difference between two catalogues.
@@ -60,15 +60,15 @@ pub struct Difference {
 impl Difference {
     pub fn between(old: &Catalogue, new: &Catalogue) -> Self {
         let (before, after) = (old.items(), new.items());
-        let of = |names: &mut dyn Iterator<Item = &&str>| names.map(|name| (*name).to_owned()).collect();
+        let collect_names = |names: &mut dyn Iterator<Item = &&str>| names.map(|name| (*name).to_owned()).collect();
         Self {
-            added: of(&mut after.keys().filter(|name| !before.contains_key(*name))),
-            changed: of(&mut after.keys().filter(|name| {
-                before
-                    .get(*name)
-                    .is_some_and(|was| *was != after[*name] || old.images.get(**name) != new.images.get(**name))
+            added: collect_names(&mut after.keys().filter(|name| !before.contains_key(*name))),
+            changed: collect_names(&mut after.keys().filter(|name| {
+                before.get(*name).is_some_and(|old_item| {
+                    *old_item != after[*name] || old.images.get(**name) != new.images.get(**name)
+                })
             })),
-            removed: of(&mut before.keys().filter(|name| !after.contains_key(*name))),
+            removed: collect_names(&mut before.keys().filter(|name| !after.contains_key(*name))),
             bytes: new.sizes.iter().filter(|(digest, _)| !old.sizes.contains_key(digest)).map(|(_, size)| size).sum(),
         }
     }
@@ -115,12 +115,12 @@ impl Bundle {
         };
         bundle.catalogue = bundle.build_catalogue(&index, &bundle.platforms)?;
         bundle.catalogue.check()?;
-        let is_there = |(digest, size): &(&Digest, &u64)| match bundle.blobs.get(*digest) {
+        let is_present = |(digest, size): &(&Digest, &u64)| match bundle.blobs.get(*digest) {
             Some(entry) => entry.size == **size,
             None => bundle.left_out.contains(*digest),
         };
         bundle.report_damaged(
-            &bundle.catalogue.sizes.iter().filter(|blob| !is_there(blob)).map(|(d, _)| d.clone()).collect(),
+            &bundle.catalogue.sizes.iter().filter(|blob| !is_present(blob)).map(|(d, _)| d.clone()).collect(),
         )?;
         Ok(bundle)
     }
@@ -158,23 +158,20 @@ impl Bundle {
         Ok(catalogue)
     }
 
-    fn manifest(&self, descriptor: &Descriptor, most: u64) -> Result<Vec<u8>, Note> {
-        if descriptor.size > most {
+    fn manifest(&self, descriptor: &Descriptor, max_bytes: u64) -> Result<Vec<u8>, Note> {
+        if descriptor.size > max_bytes {
             return Err(too_large());
         }
         let bytes = self.blob(&descriptor.digest).and_then(|blob| read_limited(descriptor.size, blob).ok());
-        let right = bytes.filter(|bytes| {
+        let verified = bytes.filter(|bytes| {
             (hash::digest_bytes(bytes), bytes.len() as u64) == (descriptor.digest.clone(), descriptor.size)
         });
-        right.ok_or_else(|| {
+        verified.ok_or_else(|| {
             Note::new("bundle-damaged").with("names", descriptor.annotation(oci::NAME).unwrap_or(INDEX).escape_debug())
         })
     }
 
-    /// Reports the images and files that need these damaged blobs.
-    ///
-    /// # Errors
-    /// If there are any.
+    /// Fails with the images and files that need these damaged blobs, if there are any.
     pub fn report_damaged(&self, blobs: &BTreeSet<Digest>) -> Result<(), Note> {
         let names = self.catalogue.needing(blobs);
         if names.is_empty() { Ok(()) } else { Err(Note::new("bundle-damaged").with("names", abbreviated_list(&names))) }
@@ -187,13 +184,13 @@ impl Bundle {
     pub fn verify(&self) -> Result<u64, Note> {
         let mut blobs: Vec<_> = self.blobs.iter().collect();
         blobs.sort_by_key(|(_, entry)| entry.at);
-        let is_right = |digest: &Digest| {
+        let is_intact = |digest: &Digest| {
             self.blob(digest)
                 .and_then(|mut blob| hash::digest_reader(&mut blob).ok())
                 .is_some_and(|(d, _)| d == *digest)
         };
         self.report_damaged(
-            &blobs.iter().map(|(digest, _)| (*digest).clone()).filter(|digest| !is_right(digest)).collect(),
+            &blobs.iter().map(|(digest, _)| (*digest).clone()).filter(|digest| !is_intact(digest)).collect(),
         )?;
         Ok(self.bytes())
     }
@@ -216,15 +213,12 @@ impl Bundle {
         self.blobs.get(digest).map(|entry| self.parts.read(entry.at, entry.size))
     }
 
-    /// Reads at most `most` bytes of a blob from offset `from`.
-    ///
-    /// # Errors
-    /// When the bundle's files cannot be read.
-    pub fn read_range(&self, digest: &Digest, from: u64, most: u64) -> Result<Vec<u8>, Note> {
-        let (at, left) =
+    /// Reads at most `max_bytes` of a blob from offset `from`.
+    pub fn read_range(&self, digest: &Digest, from: u64, max_bytes: u64) -> Result<Vec<u8>, Note> {
+        let (offset, left) =
             self.blobs.get(digest).map_or((0, 0), |e| (e.at + from.min(e.size), e.size.saturating_sub(from)));
-        let mut bytes = vec![0; usize::try_from(left.min(most)).unwrap_or_default()];
-        self.parts.read(at, left).read_exact(&mut bytes).map_err(read_error(&self.parts.file_of(at)))?;
+        let mut bytes = vec![0; usize::try_from(left.min(max_bytes)).unwrap_or_default()];
+        self.parts.read(offset, left).read_exact(&mut bytes).map_err(read_error(&self.parts.file_of(offset)))?;
         Ok(bytes)
     }
 
@@ -246,13 +240,13 @@ fn contents(parts: &Parts) -> Result<Contents, Note> {
         return Err(Note::new("bundle-cut-off").with("file", part.display()));
     }
     for (count, entry) in archive::entries(parts).enumerate() {
-        let entry = entry.map_err(|(at, error)| match error.kind() {
-            io::ErrorKind::UnexpectedEof | io::ErrorKind::InvalidData if at == 0 => Note::new("bundle-none"),
+        let entry = entry.map_err(|(offset, error)| match error.kind() {
+            io::ErrorKind::UnexpectedEof | io::ErrorKind::InvalidData if offset == 0 => Note::new("bundle-none"),
             io::ErrorKind::UnexpectedEof
             | io::ErrorKind::InvalidData
             | io::ErrorKind::NotFound
-            | io::ErrorKind::InvalidInput => Note::new("bundle-cut-off").with("file", parts.file_of(at).display()),
-            _ => read_error(&parts.file_of(at))(error),
+            | io::ErrorKind::InvalidInput => Note::new("bundle-cut-off").with("file", parts.file_of(offset).display()),
+            _ => read_error(&parts.file_of(offset))(error),
         })?;
         let folder = entry.kind.is_dir() && ["", "blobs/", "blobs/sha256/"].contains(&entry.name.as_str());
         if count > MAX_BLOBS {
@@ -268,21 +262,24 @@ fn contents(parts: &Parts) -> Result<Contents, Note> {
     Ok((blobs, files))
 }
 
-/// Paths for probes: one manifest, layer, chart, file and package, if the catalogue has them.
+/// One manifest, layer, chart, file and package, if the catalogue has them.
 fn samples(catalogue: &Catalogue) -> Vec<String> {
-    let filled = |digest: &Digest| catalogue.sizes.get(digest).is_some_and(|size| *size > 0);
+    let is_non_empty = |digest: &Digest| catalogue.sizes.get(digest).is_some_and(|size| *size > 0);
     let image = catalogue.images.iter().min_by_key(|(name, _)| name.starts_with(CHARTS)).into_iter().flat_map(
         |(name, image)| {
             let (repository, tag) = Image::split(name);
             let manifest =
                 format!("v2/{repository}/manifests/{}", tag.map_or_else(|| image.manifest.to_string(), str::to_owned));
-            let layer =
-                image.layers.iter().rfind(|layer| filled(layer)).map(|layer| format!("v2/{repository}/blobs/{layer}"));
+            let layer = image
+                .layers
+                .iter()
+                .rfind(|layer| is_non_empty(layer))
+                .map(|layer| format!("v2/{repository}/blobs/{layer}"));
             std::iter::once(manifest).chain(layer)
         },
     );
     let file = |kind: &str| {
-        let of_kind = catalogue.files.iter().filter(|(path, digest)| path.starts_with(kind) && filled(digest));
+        let of_kind = catalogue.files.iter().filter(|(path, digest)| path.starts_with(kind) && is_non_empty(digest));
         let (path, _) = of_kind.min_by_key(|(path, _)| !path.ends_with(".tgz") && !path.ends_with(".deb"))?;
         Some(utf8_percent_encode(path, URL_ESCAPED).to_string())
     };

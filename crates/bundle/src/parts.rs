@@ -1,4 +1,4 @@
-//! A byte stream in one file or several: `site.tar`, or `site.tar.001`, `site.tar.002` and so on, as `cat` joins them.
+//! A byte stream in one file or several: `site.tar`, or `site.tar.001`, `site.tar.002` and so on, which `cat` can join.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -12,7 +12,6 @@ pub struct Parts {
     size: Option<u64>,
 }
 
-/// A reader for a byte range.
 pub struct RangeReader<'p> {
     parts: &'p Parts,
     at: u64,
@@ -25,8 +24,8 @@ impl Read for RangeReader<'_> {
         if wanted == 0 {
             return Ok(0);
         }
-        let (number, at, _) = self.parts.locate(self.at);
-        let count = File::open(self.parts.part(number))?.read_at(&mut buffer[..wanted], at)?;
+        let (number, offset, _) = self.parts.locate(self.at);
+        let count = File::open(self.parts.part(number))?.read_at(&mut buffer[..wanted], offset)?;
         self.at += count as u64;
         if count == 0 { Err(io::ErrorKind::UnexpectedEof.into()) } else { Ok(count) }
     }
@@ -39,11 +38,11 @@ impl Parts {
 
     /// Finds the existing parts, from the name of the archive or of its first part.
     pub fn find(path: &Path) -> io::Result<Self> {
-        let whole =
+        let base_path =
             if path.extension().is_some_and(|end| end == "001") { path.with_extension("") } else { path.to_owned() };
-        let sizes = (0..3).filter_map(|number| fs::metadata(Self::new(&whole, Some(1)).part(number)).ok());
+        let sizes = (0..3).filter_map(|number| fs::metadata(Self::new(&base_path, Some(1)).part(number)).ok());
         match sizes.map(|part| part.len()).max() {
-            Some(size) if whole != path || !path.exists() => Ok(Self::new(&whole, Some(size.max(1)))),
+            Some(size) if base_path != path || !path.exists() => Ok(Self::new(&base_path, Some(size.max(1)))),
             _ if fs::metadata(path)?.is_dir() => Err(io::ErrorKind::IsADirectory.into()),
             _ => File::open(path).map(|_| Self::new(path, None)),
         }
@@ -54,14 +53,14 @@ impl Parts {
     }
 
     /// The part that contains an offset, the offset within it, and the bytes from there to its end.
-    fn locate(&self, at: u64) -> (u64, u64, u64) {
+    fn locate(&self, offset: u64) -> (u64, u64, u64) {
         let size = self.size.unwrap_or(u64::MAX);
-        (at / size, at % size, size - at % size)
+        (offset / size, offset % size, size - offset % size)
     }
 
     pub fn files(&self) -> Vec<PathBuf> {
-        let most = if self.size.is_some() { u64::MAX } else { 1 };
-        (0..most).map(|number| self.part(number)).take_while(|path| path.exists()).collect()
+        let max_parts = if self.size.is_some() { u64::MAX } else { 1 };
+        (0..max_parts).map(|number| self.part(number)).take_while(|path| path.exists()).collect()
     }
 
     /// A part before the last one that is missing or short.
@@ -72,37 +71,38 @@ impl Parts {
         (1..10).any(|later| self.part(number + later).exists()).then(|| self.part(number))
     }
 
-    pub fn read(&self, at: u64, size: u64) -> RangeReader<'_> {
-        RangeReader { parts: self, at, end: at.saturating_add(size) }
+    pub fn read(&self, offset: u64, size: u64) -> RangeReader<'_> {
+        RangeReader { parts: self, at: offset, end: offset.saturating_add(size) }
     }
 
     /// The file that contains this offset, even if it is missing.
-    pub fn file_of(&self, at: u64) -> PathBuf {
-        self.part(self.locate(at).0)
+    pub fn file_of(&self, offset: u64) -> PathBuf {
+        self.part(self.locate(offset).0)
     }
 
-    pub fn write(&self, mut at: u64, mut bytes: &[u8]) -> io::Result<()> {
+    pub fn write(&self, mut offset: u64, mut bytes: &[u8]) -> io::Result<()> {
         while !bytes.is_empty() {
-            let (number, inside, room) = self.locate(at);
-            let (now, later) = bytes.split_at(usize::try_from(room).map_or(bytes.len(), |room| room.min(bytes.len())));
+            let (number, part_offset, remaining) = self.locate(offset);
+            let (chunk, rest) =
+                bytes.split_at(usize::try_from(remaining).map_or(bytes.len(), |remaining| remaining.min(bytes.len())));
             File::options()
                 .write(true)
                 .create(true)
                 .truncate(false)
                 .open(self.part(number))?
-                .write_all_at(now, inside)?;
-            (at, bytes) = (at + now.len() as u64, later);
+                .write_all_at(chunk, part_offset)?;
+            (offset, bytes) = (offset + chunk.len() as u64, rest);
         }
         Ok(())
     }
 
     pub fn truncate(&self, end: u64) -> io::Result<()> {
-        let (last, inside, _) = self.locate(end);
+        let (last, part_offset, _) = self.locate(end);
         for (number, path) in (0..).zip(self.files()).collect::<Vec<_>>().into_iter().rev() {
-            if number > last || (number == last && inside == 0) {
+            if number > last || (number == last && part_offset == 0) {
                 fs::remove_file(path)?;
             } else if number == last {
-                File::options().write(true).open(path)?.set_len(inside)?;
+                File::options().write(true).open(path)?.set_len(part_offset)?;
             }
         }
         Ok(())

@@ -7,7 +7,7 @@ use wire::{Note, Resource};
 
 use super::monitoring::Reports;
 
-/// What a component derives from the facts of all hosts together.
+/// Resources, warnings and refusals that a component derives from the facts of all hosts together.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Agreement {
     /// Each is applied before the other resources of the named component on that host, and replaces one with the same key.
@@ -36,7 +36,7 @@ pub fn differences<'h>(values: impl IntoIterator<Item = (&'h HostName, String)>)
 /// [`differences`] for one reading of a component's probes.
 pub fn differing_readings(reports: &Reports, component: &str, reading: &str) -> Option<String> {
     differences(reports.iter().filter_map(|(host, reports)| {
-        let mut own = reports.iter().filter(|report| report.component == component);
-        Some((host, own.find_map(|report| report.readings.get(reading))?.clone()))
+        let mut matching = reports.iter().filter(|report| report.component == component);
+        Some((host, matching.find_map(|report| report.readings.get(reading))?.clone()))
     }))
 }

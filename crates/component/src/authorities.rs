@@ -54,6 +54,6 @@ pub struct OwnAuthorities {
     pub add_encryption_key: fn(&mut ClusterSecrets),
     /// Ends that rotation by dropping all keys except the named one.
     pub retire_encryption_keys: fn(&mut ClusterSecrets, &str) -> Result<(), Note>,
-    /// The advice for `status` if that rotation was started and has not ended.
+    /// The advice for `status` if that rotation was started and is incomplete.
     pub incomplete_key_rotation: fn(&Cluster, &ClusterSecrets) -> Option<Note>,
 }

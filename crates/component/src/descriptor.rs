@@ -13,7 +13,7 @@ pub struct Descriptor {
     /// The identifier in steps, probes and rules.
     pub id: &'static str,
     pub messages: Messages,
-    /// Set if the engine's version matters.
+    /// Set if the engine's version must be checked.
     pub engine: Option<Engine>,
     /// The packages that it needs, for the engine image and for lab hosts.
     pub packages: &'static [Package],
@@ -21,7 +21,8 @@ pub struct Descriptor {
     pub rollout: Rollout,
     /// Its files are installed together with the restart, and reverted if the restart fails.
     pub rolls_back: bool,
-    /// Files that a running member gets only together with its restart, so that a wrong one never reaches a second host.
+    /// Files that a running member gets only together with its restart, so that an invalid one never reaches a second
+    /// host.
     pub rolling_files: &'static [&'static str],
     /// Clients connect through it, and lose their connections soon after it loads a new configuration.
     pub drops_connections: bool,
@@ -32,9 +33,9 @@ pub struct Descriptor {
     pub data_directories: &'static [&'static str],
     /// Each refusal in its [`Membership::plan`] concerns one host, and never the group or its size.
     pub refusals_are_per_host: bool,
-    /// A replacement host may copy its data after the old host has left, if the group has no room for both.
+    /// A replacement host may copy its data after the old host has left, if the group cannot have both as members.
     pub replacement_joins_later: bool,
-    /// The names of the endpoints that it serves, each with its capability. Unless the cluster file routes an endpoint through
+    /// The endpoints that it serves, each with its capability. Unless the cluster file routes an endpoint through
     /// another component, its virtual IP is configured after this one, and only on a host that passes the health check
     /// named [`Self::id`].
     pub endpoints: &'static [(&'static str, Capability)],
@@ -94,7 +95,8 @@ pub enum Rollout {
     OneByOne,
 }
 
-/// The position of a component's steps in a plan. The lists contain component identifiers.
+/// The position of a component's steps in a plan. In the fields' comments, "it" is this component, and "they" are the
+/// components whose identifiers are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Order {
     /// It starts after their steps on the same host.
@@ -103,7 +105,7 @@ pub struct Order {
     pub after_everywhere: &'static [&'static str],
     /// It starts after they are configured on the same host, although they start later.
     pub after_configuring: &'static [&'static str],
-    /// Where it already runs, it is reconfigured after their new version works on every host.
+    /// On hosts where it already runs, it is reconfigured only after their new version works on every host.
     pub after_replacing: &'static [&'static str],
     /// The reverse of [`Self::after`], so that existing components need not refer to a new one. A component with
     /// [endpoints](Descriptor::endpoints) always precedes the virtual IPs.
@@ -140,7 +142,6 @@ pub struct Engine {
     pub package: &'static str,
     /// The oldest supported version.
     pub oldest: (u32, u32),
-    /// The versions that tests deploy.
     pub run: &'static [(u32, u32)],
     pub steps: UpgradePath,
     /// Files in which it records the version that last opened its data. Empty if it refuses newer data itself.

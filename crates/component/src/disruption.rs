@@ -18,7 +18,8 @@ pub trait Disruption: markers::Disruption {
         None
     }
 
-    /// The work that leaves these hosts before they stop, provided that the component works on at least one host.
+    /// The workloads and roles to move off these hosts before they stop, provided that the component works on at least
+    /// one host.
     fn drains(&self, cluster: &Cluster, hosts: &[HostName]) -> Vec<(HostName, Drain)> {
         vec![]
     }
@@ -36,7 +37,7 @@ impl Disruption for markers::Defaults {}
 pub struct VipRoles {
     /// It decides which host holds which address.
     pub assigns: bool,
-    /// It is needed to serve at the new address, before any name points there.
+    /// It is needed to serve at the new address, before DNS points there.
     pub serves: bool,
     /// It directs clients to the new address, or stops accepting them at the old one.
     pub redirects: bool,

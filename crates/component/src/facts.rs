@@ -16,12 +16,12 @@ pub struct HostFacts<'a> {
 }
 
 impl<'a> HostFacts<'a> {
-    /// The host's answer to a query, or `None` if it was not asked.
+    /// The host's answer to a query, or `None` if it was not queried.
     pub fn fact<A>(&self, query: &Query<A>) -> Option<&'a A> {
         self.facts.get(query)
     }
 
-    /// The interface that carries the host's cluster address.
+    /// The interface that has the host's cluster address.
     pub fn interface(&self) -> Option<&str> {
         self.interface_with(self.host.address)
     }
@@ -31,13 +31,13 @@ impl<'a> HostFacts<'a> {
         self.interface_with(self.cluster.address_alongside(self.host, vip))
     }
 
-    /// The interface that carries an address.
+    /// The interface that has this address.
     pub fn interface_with(&self, address: IpAddr) -> Option<&'a str> {
         self.facts.interfaces.iter().find(|i| i.addresses.iter().any(|(a, _)| *a == address)).map(|i| i.name.as_str())
     }
 }
 
-/// All hosts as observed. A host that is missing from `facts` was not reached.
+/// The facts of all hosts. A host that is missing from `facts` was unreachable.
 #[derive(Clone, Copy)]
 pub struct ClusterFacts<'a> {
     pub cluster: &'a Cluster,
@@ -47,7 +47,7 @@ pub struct ClusterFacts<'a> {
 }
 
 impl<'a> ClusterFacts<'a> {
-    /// A host's answer to a query, or `None` if it was not reached or not asked.
+    /// A host's answer to a query, or `None` if it was not reached or not queried.
     pub fn fact<A>(&self, host: &HostName, query: &Query<A>) -> Option<&'a A> {
         self.facts.get(host)?.get(query)
     }
@@ -57,7 +57,6 @@ impl<'a> ClusterFacts<'a> {
         self.facts.get(host).is_some_and(|f| f.came_up.iter().any(|u| u == unit))
     }
 
-    /// Hosts of the list that were not reached.
     pub fn absent<'h>(&self, hosts: &[&'h Host]) -> Vec<&'h Host> {
         hosts.iter().copied().filter(|h| !self.facts.contains_key(&h.name)).collect()
     }

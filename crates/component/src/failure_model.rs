@@ -1,4 +1,4 @@
-//! When capabilities work, and how components fail.
+//! The conditions under which capabilities work, and the ways in which components fail.
 
 use model::{Capability, Cluster, Host};
 use wire::{Fault, Note};
@@ -29,13 +29,13 @@ pub trait FailureModel: markers::FailureModel {
         vec![]
     }
 
-    /// The parts that run once on a host which the cluster file does not determine, so that no rule describes them.
+    /// Single points of failure that no rule describes, because the cluster file does not determine their host.
     fn single_parts(&self, cluster: &Cluster) -> Vec<Note> {
         vec![]
     }
 
-    /// The faults that drills inject into one of its [parts](super::Component::parts), usually [`unit_failures`]. The part
-    /// counts as down on that host while a fault lasts; a killed unit is down until systemd has restarted it.
+    /// The faults that drills inject into one of its [parts](super::Component::parts), usually [`unit_failures`]. The
+    /// part is considered down on that host while a fault lasts; a killed unit is down until systemd has restarted it.
     fn failure_modes(&self, cluster: &Cluster, host: &Host, part: &str) -> Vec<Fault> {
         vec![]
     }

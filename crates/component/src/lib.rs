@@ -99,7 +99,7 @@ pub trait Component: Declaration + Sync {
     /// The hosts that run the component; empty if the cluster does not use it.
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host>;
 
-    /// The parts that fail and are counted separately, such as `service/NAME`, each with its hosts.
+    /// The parts that fail independently and are counted separately, such as `service/NAME`, each with its hosts.
     fn parts<'c>(&self, cluster: &'c Cluster) -> Vec<(String, Vec<&'c Host>)> {
         vec![(self.descriptor().id.to_owned(), self.hosts(cluster))]
     }
@@ -109,29 +109,34 @@ pub trait Component: Declaration + Sync {
         Deployable::Now
     }
 
-    /// The facts that every run collects from a host. An obstacle among the answers refuses the host.
+    /// The facts that every run collects from a host. A host is refused if an answer reports an obstacle.
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         vec![]
     }
 
     /// The desired state of a host, with units last.
-    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
+    fn desired(&self, host_facts: HostFacts<'_>) -> Vec<Resource> {
         vec![]
     }
 
     /// The desired state of a host that uses the engine image, given the `packages` of all components. `None` selects the
     /// standard conversion, `components::installed::desired`.
-    fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
+    fn desired_in_image(
+        &self,
+        host_facts: HostFacts<'_>,
+        image: &Image,
+        packages: &[Package],
+    ) -> Option<Vec<Resource>> {
         None
     }
 
     /// Resources that depend on other hosts' facts, which [`Self::desired`] does not see.
-    fn agreement(&self, view: ClusterFacts<'_>) -> Agreement {
+    fn agreement(&self, cluster_facts: ClusterFacts<'_>) -> Agreement {
         Agreement::default()
     }
 
     /// State inside the engine that exists once per cluster, such as schemas and accounts.
-    fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
+    fn cluster_resources(&self, cluster_facts: ClusterFacts<'_>) -> Option<ClusterResources> {
         None
     }
 

@@ -1,7 +1,7 @@
 //! Markers that only [`declare_component!`](crate::declare_component) implements. Each optional trait requires its marker, so an
 //! implementation that no accessor returns does not compile.
 
-/// Stands in for a trait that a component does not implement.
+/// The default implementation of each optional trait.
 pub(super) struct Defaults;
 
 macro_rules! markers {

@@ -15,10 +15,10 @@ use super::relocation::Relocation;
 /// Decisions about members that depend on the facts of all hosts.
 pub trait Membership: markers::Membership {
     /// How each member starts, or why it cannot.
-    fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan;
+    fn plan(&self, cluster_facts: ClusterFacts<'_>) -> MembershipPlan;
 
     /// How long a member may take to become ready after the planned `start`. `None` selects the timeout of any unit.
-    fn start_timeout_s(&self, view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
+    fn start_timeout_s(&self, cluster_facts: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
         None
     }
 
@@ -37,14 +37,14 @@ pub trait Membership: markers::Membership {
         vec![]
     }
 
-    /// A probe that must fail before a member counts as lost, if a live one could corrupt its replacement's data.
+    /// A probe that must fail before a member is considered lost, if a live one could corrupt its replacement's data.
     fn liveness_probe(&self, cluster: &Cluster, lost: &Host) -> Option<Probe> {
         None
     }
 
-    /// How the engine's own records follow hosts that get another name or address, or why they cannot now. `view` has the
-    /// new cluster file.
-    fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
+    /// The updates to the engine's records for hosts whose name or address changes, or why they are impossible now.
+    /// `cluster_facts` has the new cluster file.
+    fn relocation(&self, cluster_facts: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
         Ok(Relocation::default())
     }
 
@@ -55,13 +55,13 @@ pub trait Membership: markers::Membership {
 
     /// After another component was restored from a snapshot: whether a member still relies on state that it had stored
     /// there. `None` if it stores no such state.
-    fn has_stale_state(&self, view: ClusterFacts<'_>) -> Option<bool> {
+    fn has_stale_state(&self, cluster_facts: ClusterFacts<'_>) -> Option<bool> {
         None
     }
 }
 
 impl Membership for markers::Defaults {
-    fn plan(&self, _view: ClusterFacts<'_>) -> MembershipPlan {
+    fn plan(&self, _cluster_facts: ClusterFacts<'_>) -> MembershipPlan {
         MembershipPlan::default()
     }
 }
@@ -81,8 +81,8 @@ pub struct MembershipPlan {
     pub unknown_members: Vec<String>,
     /// Resources that a member applies once its unit runs.
     pub then: BTreeMap<HostName, Vec<Resource>>,
-    /// Set if its start causes an outage that lasts until the whole change is done: the components that must run on every
-    /// host first. All hosts are configured by then too, so that little is left that could fail.
+    /// If its start causes an outage until the whole change is done: the components that must first run on every host.
+    /// All hosts are also configured first, which minimizes the steps that can fail during the outage.
     pub when_ready: Option<&'static [&'static str]>,
     /// Shown to the operator before the run begins.
     pub remarks: Vec<Note>,
@@ -97,9 +97,10 @@ pub enum Start {
     With { flags: Vec<Resource>, after: Vec<HostName> },
     /// Only these resources are applied now; the start is decided again afterwards.
     Clear(Vec<Resource>),
-    /// Not yet: it needs another pass of this run, an unreachable host or the operator's decision. Other steps continue.
+    /// The member cannot start yet: it needs another pass of this run, an unreachable host or the operator's decision.
+    /// Other steps continue.
     Waits(Note),
-    /// Never with this cluster file. The run changes nothing on any host.
+    /// The member cannot start with this cluster file. The run changes nothing on any host.
     Refused(Note),
 }
 

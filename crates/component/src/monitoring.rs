@@ -26,8 +26,8 @@ pub trait Monitoring: markers::Monitoring {
         probes.into_iter().map(|probe| (None, probe)).collect()
     }
 
-    /// Slow probes that only `status` runs, on any one host, each with the name of its line. A failed report means that this
-    /// host cannot tell; a note on a successful report is the fault.
+    /// Slow probes that only `status` runs, on any one host, each with the name of its line in the output. A failed
+    /// report is inconclusive; a note on a successful report describes a fault.
     fn status_probes(&self, cluster: &Cluster) -> Vec<(&'static str, Probe)> {
         vec![]
     }
@@ -42,7 +42,8 @@ pub trait Monitoring: markers::Monitoring {
         None
     }
 
-    /// Whether the alerts on the number of healthy members count this one. Not if its probes need root, for example.
+    /// Whether the alerts on the number of healthy members include this member. False if its probes need root, for
+    /// example.
     fn has_member_alerts(&self, cluster: &Cluster, host: &Host) -> bool {
         true
     }
@@ -89,7 +90,7 @@ impl Monitoring for markers::Defaults {
 /// The probe results of all reachable hosts.
 pub type Reports = BTreeMap<HostName, Vec<ProbeReport>>;
 
-/// The name of a health check that the agent answers for HAProxy and keepalived: a verdict, in the agent's configuration.
+/// The name of a health check that the agent answers for HAProxy and keepalived. The agent calls it a verdict.
 pub type HealthCheck = &'static str;
 
 /// A probe reading that the agent exports as a metric.
@@ -107,7 +108,7 @@ pub struct Metric {
 pub struct Gauge {
     pub name: &'static str,
     pub help: &'static str,
-    /// Prometheus' type.
+    /// The Prometheus metric type.
     pub kind: &'static str,
 }
 

@@ -1,4 +1,4 @@
-//! A distribution package that a component needs, with the effects of its install scripts.
+//! The distribution packages that components need.
 
 use model::Cluster;
 use wire::engines::{DataInitCommand, Setup, TMPFILES_PREFIX};
@@ -15,7 +15,7 @@ pub struct Package {
     pub accounts: &'static str,
     /// In tmpfiles.d(5) format.
     pub directories: &'static str,
-    /// The paths under its `/etc` that are needed.
+    /// The required paths under the package's `/etc`.
     pub configuration: &'static [&'static str],
     /// Additional files in `/etc` that its scripts write, with their contents.
     pub written: &'static [(&'static str, &'static str)],
@@ -23,12 +23,12 @@ pub struct Package {
     pub first: Option<(&'static str, &'static [&'static str])>,
     /// Additional settings for units that run in an image.
     pub settings: &'static [(&'static str, &'static str)],
-    /// For units that cannot use the image as their root: all their settings, given the image's digest.
+    /// Generates all settings of units that cannot use the image as their root directory, from the image's digest.
     pub in_hosts_root: Option<fn(&str) -> String>,
     /// A script that adapts its files to an image, run in the image's `/usr`; see `builder/src/engines/tree.sh`.
     pub fit: &'static str,
-    /// For a rarely needed package: the clusters that need it. Other images omit it, and their hosts install it from
-    /// their package source.
+    /// Selects the clusters that need an optional package. Images for other clusters omit it, and their hosts install
+    /// it from their package source.
     pub only_for: Option<fn(&Cluster) -> bool>,
 }
 
@@ -51,19 +51,19 @@ impl Package {
         }
     }
 
-    /// Whether a host gets it from an image; see [`is_from_image`].
+    /// See [`is_from_image`].
     pub fn is_from_image(&self, owned: &[String]) -> bool {
         is_from_image(self.name, owned)
     }
 
     /// The setup in its serializable form.
     pub fn setup(&self) -> Setup {
-        let words = |words: &[&str]| words.iter().map(|&w| w.to_owned()).collect();
+        let to_strings = |items: &[&str]| items.iter().map(|&item| item.to_owned()).collect();
         Setup {
             accounts: self.accounts.to_owned(),
             directories: self.directories.to_owned(),
-            configuration: words(self.configuration),
-            first: self.first.map(|(unless, run)| DataInitCommand { unless: unless.into(), run: words(run) }),
+            configuration: to_strings(self.configuration),
+            first: self.first.map(|(unless, run)| DataInitCommand { unless: unless.into(), run: to_strings(run) }),
         }
     }
 }

@@ -16,12 +16,11 @@ pub trait Preflight: markers::Preflight {
         vec![]
     }
 
-    /// Findings in a host's facts.
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         vec![]
     }
 
-    /// Findings that need only the cluster file.
+    /// Checks that need only the cluster file.
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
         vec![]
     }
@@ -36,17 +35,17 @@ pub trait Preflight: markers::Preflight {
         None
     }
 
-    /// Why a host cannot use this engine image.
+    /// The reason why a host cannot use this engine image.
     fn image_refusal(&self, at: HostFacts<'_>, image: &Image) -> Option<Note> {
         None
     }
 
-    /// Why hosts cannot get these names or addresses. For a move, it replaces [`Self::change_refusal`].
+    /// The reason why hosts cannot get these names or addresses. Replaces [`Self::change_refusal`] for a relocation.
     fn relocation_refusal(&self, before: &Cluster, after: &Cluster, moves: &[HostMove]) -> Option<Note> {
         None
     }
 
-    /// Why a running cluster cannot change from one cluster file to the other, such as an immutable setting.
+    /// The reason why a running cluster cannot change from one cluster file to the other, such as an immutable setting.
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         None
     }
@@ -60,9 +59,8 @@ impl Preflight for markers::Defaults {}
 pub enum Severity {
     /// Applying would fail, or break something.
     Error,
-    /// It works, with a risk that the operator should accept deliberately.
+    /// A risk that the operator should accept deliberately.
     Warning,
-    /// For information only.
     Info,
 }
 
@@ -71,6 +69,6 @@ pub enum Severity {
 pub struct Finding {
     pub severity: Severity,
     pub note: Note,
-    /// Every member would find the same, so it is reported once, without a host.
+    /// The finding is the same on every member, so it is reported once, without a host.
     pub of_cluster: bool,
 }

@@ -9,16 +9,16 @@ use super::host_work::HostWork;
 
 /// The result of [`Membership::relocation`](super::Membership::relocation).
 ///
-/// The planner stops the units of every moved host and writes its new files, and an ordinary run starts them again. That
-/// is enough for a component whose files contain all its names and addresses. These phases are for those stored in an
-/// engine's data. Each phase ends on all hosts before the next begins, and must be safe to repeat.
+/// The planner stops the units of every moved host and writes its new files, and an ordinary run starts them again.
+/// That is enough for a component whose files contain all its names and addresses. These phases are for addresses
+/// stored in an engine's data. Each phase ends on all hosts before the next begins, and must be safe to repeat.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Relocation {
-    /// On a moved host, before the component's units stop there.
+    /// Runs on a moved host before the component's units stop.
     pub before_stop: Vec<HostWork>,
-    /// With the new files in place: restores a quorum that can update its records. Hosts work in parallel.
+    /// Restores quorum after the new files are written, so that `update` can run. Runs in parallel.
     pub reconnect: Vec<HostWork>,
-    /// Updates the records. Hosts work one at a time.
+    /// Updates the stored names and addresses, one host at a time.
     pub update: Vec<HostWork>,
     /// Undoes the temporary settings of `reconnect`.
     pub finish: Vec<HostWork>,
@@ -27,7 +27,7 @@ pub struct Relocation {
 }
 
 impl<'a> ClusterFacts<'a> {
-    /// Those of these hosts that move, are reachable and still have the cluster's files.
+    /// The `hosts` that are being relocated, are reachable and still have the cluster's files.
     pub fn moved(&self, hosts: &[&'a Host], moves: &'a [HostMove]) -> Vec<(HostFacts<'a>, &'a HostMove)> {
         let moved = |&host: &&'a Host| {
             let change = moves.iter().find(|change| change.name == host.name.as_str())?;

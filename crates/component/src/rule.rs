@@ -1,4 +1,4 @@
-//! When a capability works: formulas over components on hosts.
+//! Availability rules of capabilities: Boolean formulas over components on hosts.
 
 use model::HostName;
 use serde::{Deserialize, Serialize};
@@ -70,7 +70,6 @@ pub fn succession(members: usize, alone: bool, losses: Losses) -> usize {
 }
 
 impl Rule {
-    /// A leaf.
     pub fn up(component: &str, host: &HostName) -> Self {
         Self::Up { component: component.to_owned(), host: host.clone() }
     }
@@ -80,7 +79,7 @@ impl Rule {
         Self::Quorum { recounts: false, of }
     }
 
-    /// How many of its inputs an inner rule needs, and the inputs; `None` for a leaf.
+    /// The number of inputs that must hold, and the inputs; `None` for a leaf.
     pub fn needs(&self, losses: Losses) -> Option<(usize, &[Rule])> {
         match self {
             Self::Up { .. } | Self::Outside(_) => None,
@@ -102,34 +101,33 @@ impl Rule {
         &self,
         losses: Losses,
         up: &dyn Fn(&str, &HostName) -> bool,
-        outside: &dyn Fn(&str) -> bool,
+        external_is_up: &dyn Fn(&str) -> bool,
     ) -> bool {
         match (self, self.needs(losses)) {
             (Self::Up { component, host }, _) => up(component, host),
-            (Self::Outside(what), _) => outside(what),
-            (_, Some((needs, of))) => of.iter().filter(|r| r.holds_with(losses, up, outside)).count() >= needs,
+            (Self::Outside(name), _) => external_is_up(name),
+            (_, Some((needs, of))) => of.iter().filter(|r| r.holds_with(losses, up, external_is_up)).count() >= needs,
             (_, None) => true,
         }
     }
 
-    /// The rule after the state `up` has settled: a group that recounts and still has a quorum shrinks to its working
-    /// members.
+    /// The rule after the state `up` has settled: a dynamic quorum that still holds shrinks to its working members.
     pub fn as_settled(&self, up: &dyn Fn(&str, &HostName) -> bool) -> Self {
-        let each = |of: &[Self]| of.iter().map(|r| r.as_settled(up)).collect();
+        let settle_all = |of: &[Self]| of.iter().map(|r| r.as_settled(up)).collect();
         match self {
             Self::Up { .. } | Self::Outside(_) => self.clone(),
-            Self::All(of) => Self::All(each(of)),
-            Self::Any(of) => Self::Any(each(of)),
-            Self::AtLeast { k, of } => Self::AtLeast { k: *k, of: each(of) },
+            Self::All(of) => Self::All(settle_all(of)),
+            Self::Any(of) => Self::Any(settle_all(of)),
+            Self::AtLeast { k, of } => Self::AtLeast { k: *k, of: settle_all(of) },
             Self::Quorum { recounts, of } => {
-                let mut members: Vec<Self> = each(of);
+                let mut members: Vec<Self> = settle_all(of);
                 if *recounts && self.holds(Losses::Settled, up) {
                     members.retain(|r| r.holds(Losses::Settled, up));
                 }
                 Self::Quorum { recounts: *recounts, of: members }
             }
             Self::Succession { alone, of } => {
-                let mut members: Vec<Self> = each(of);
+                let mut members: Vec<Self> = settle_all(of);
                 if self.holds(Losses::Settled, up) {
                     members.retain(|r| r.holds(Losses::Settled, up));
                 }
@@ -138,7 +136,7 @@ impl Rule {
         }
     }
 
-    /// Every leaf on a host, in the order of the formula, with repetitions.
+    /// Every leaf on a host, in the order of the formula, including duplicates.
     pub fn leaves(&self) -> Vec<(&str, &HostName)> {
         match self {
             Self::Up { component, host } => vec![(component.as_str(), host)],
@@ -168,7 +166,7 @@ impl Rule {
     /// The rule's external dependencies, in order and without duplicates.
     pub fn external_dependencies(&self) -> Vec<&str> {
         let mut found: Vec<&str> = match self {
-            Self::Outside(what) => vec![what.as_str()],
+            Self::Outside(name) => vec![name.as_str()],
             Self::Up { .. } => vec![],
             Self::All(of)
             | Self::Any(of)
@@ -177,7 +175,7 @@ impl Rule {
             | Self::Succession { of, .. } => of.iter().flat_map(Self::external_dependencies).collect(),
         };
         let mut seen = std::collections::BTreeSet::new();
-        found.retain(|what| seen.insert(*what));
+        found.retain(|name| seen.insert(*name));
         found
     }
 }
@@ -195,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn a_recounting_quorum_shrinks_to_no_fewer_than_two() {
+    fn a_dynamic_quorum_shrinks_to_no_fewer_than_two() {
         let needs = |n, recounts, losses| quorum(n, recounts, losses);
         assert_eq!([1, 2, 3, 5, 7].map(|n| needs(n, true, Losses::Settled)), [1, 2, 2, 2, 2]);
         assert_eq!([1, 2, 3, 5, 7].map(|n| needs(n, true, Losses::AtOnce)), [1, 2, 2, 3, 4]);
@@ -203,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn a_succession_survives_sequential_but_not_simultaneous_failures() {
+    fn replication_survives_sequential_but_not_simultaneous_failures() {
         let needs = |alone, losses| [2, 3].map(|n| succession(n, alone, losses));
         assert_eq!(needs(true, Losses::AtOnce), [1, 2]);
         assert_eq!(needs(true, Losses::Settled), [1, 1]);

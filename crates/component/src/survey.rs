@@ -1,4 +1,4 @@
-//! Checks of the traffic between hosts, which only a comparison of all hosts' results can attribute.
+//! Network checks that compare the results of all hosts to locate a fault.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,9 +13,9 @@ pub struct Survey {
     pub probe: Probe,
     /// Finds the faults. It must ignore traffic to hosts without a report, whose failure is reported elsewhere.
     pub evaluate: fn(&SurveyReports) -> SurveyResult,
-    /// The traffic that the probe depends on. A suspect's firewall that refuses any of it is reported as the cause.
+    /// The traffic that the probe depends on. A suspect host's firewall that blocks any of it is reported as the cause.
     pub openings: Vec<FirewallRule>,
-    /// The note for such a firewall. Its arguments are `by`, `what` and `lines`.
+    /// The note code for such a firewall. Its arguments are `by`, `what` and `lines`.
     pub firewall_note: &'static str,
     /// The capability that a host with a fault cannot provide.
     pub capability: Capability,

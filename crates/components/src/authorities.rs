@@ -16,8 +16,8 @@ pub fn certificate(secrets: &ClusterSecrets, name: &str) -> Option<String> {
     all().filter(|own| own.names.contains(&name)).find_map(|own| (own.certificate)(secrets, name))
 }
 
-/// Marks the existing CAs that `which` selects for the next rotation.
+/// Marks the existing CAs that `which` selects as exposed, so that the next rotation replaces them.
 pub fn expose(secrets: &mut ClusterSecrets, which: impl Fn(OwnAuthorities) -> &'static [&'static str]) {
-    let there: Vec<_> = all().flat_map(which).filter(|name| certificate(secrets, name).is_some()).collect();
-    secrets.exposed.extend(there.into_iter().map(|name| (*name).to_owned()));
+    let existing: Vec<_> = all().flat_map(which).filter(|name| certificate(secrets, name).is_some()).collect();
+    secrets.exposed.extend(existing.into_iter().map(|name| (*name).to_owned()));
 }

@@ -19,7 +19,7 @@ use crate::{
 
 pub(crate) const CATALOG: Catalog = Catalog(all);
 
-/// `-j` selects by position, so new components come at the end.
+/// The CLI option `-j` selects by position, so append new components.
 const BUILTIN: &[&dyn Component] = &[
     &names::Names,
     &kernel::Kernel,
@@ -70,7 +70,6 @@ const BUILTIN: &[&dyn Component] = &[
 
 static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 
-/// Every component; the position is the number that `-j` selects by.
 pub fn all() -> &'static [&'static dyn Component] {
     ALL.get().map_or(BUILTIN, Vec::as_slice)
 }

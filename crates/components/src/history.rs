@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::notify;
 
-/// It follows from the stored cluster state and restarts nothing, so it is sent with that state and is no step of a plan.
+/// A recorder's configuration. It derives from the stored cluster state and restarts nothing, so it is sent with that
+/// state instead of in a plan step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Config {
     pub generation: u64,

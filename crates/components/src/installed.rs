@@ -37,7 +37,7 @@ pub const BASE_PACKAGES: &[&str] = &[
     "util-linux",
 ];
 
-/// Whether every image has this package, unless it is older than the component that needs it.
+/// Whether every image has this package, unless the image is older than the component that needs it.
 pub fn in_every_image(name: &str) -> bool {
     is_standard(name, &packages())
 }
@@ -78,16 +78,16 @@ pub fn desired(component: &dyn Component, at: HostFacts<'_>, image: &Image) -> V
 
 /// Converts resources for a host that switches from an image back to packages.
 pub fn with_packages(resources: Vec<Resource>) -> Vec<Resource> {
-    let touch = |unit: &&str| UnitTrigger { unit: (*unit).to_owned(), effect: UnitEffect::Restart };
-    let outside = |resource| match resource {
+    let restart = |unit: &&str| UnitTrigger { unit: (*unit).to_owned(), effect: UnitEffect::Restart };
+    let convert = |resource| match resource {
         Resource::Package { name, .. } => {
             let units = packages().into_iter().find(|p| p.name == name).map_or(&[][..], |p| p.units);
-            let touches = units.iter().map(touch).collect();
+            let touches = units.iter().map(restart).collect();
             Resource::Package { name, image: None, newest: false, touches }
         }
         other => other,
     };
-    resources.into_iter().map(outside).collect()
+    resources.into_iter().map(convert).collect()
 }
 
 /// Converts resources so that the engines are upgraded to the newest versions in the package source.

@@ -3,7 +3,8 @@
 //!
 //! Each layer imports only those below it:
 //!
-//! 1. `overview`, `requirement`, [`installed`], [`logs`], [`authorities`] and [`validators`] answer for all components together.
+//! 1. `overview`, `requirement`, [`installed`], [`logs`], [`authorities`] and [`validators`] query all components
+//!    together.
 //! 2. `builtin` lists the components.
 //! 3. `agent`, `watchdog` and `vip` aggregate other components.
 //! 4. The other subjects have one directory each. They share files that implement no component, such as `backup/placement.rs`.

@@ -22,16 +22,16 @@ pub struct LogSource {
     pub units: Units,
 }
 
-/// Needs no facts, so that logs can be read from a host on which nothing else works.
+/// Lists the log sources. Needs no facts, so that logs can be read from a host on which nothing else works.
 pub fn sources(cluster: &Cluster) -> Vec<LogSource> {
     let mut sources = Vec::new();
     for component in all() {
         for (name, hosts) in component.parts(cluster) {
-            // A service's resources are those of a cluster that has no other service.
+            // To isolate one service's resources, evaluate a cluster without the other services.
             let service = cluster.services.iter().find(|service| service_leaf(&service.name) == name);
-            let alone = service.map(|service| Cluster { services: vec![service.clone()], ..cluster.clone() });
-            let of_host = |host: &Host| {
-                let resources = resources(*component, alone.as_ref().unwrap_or(cluster), host);
+            let isolated = service.map(|service| Cluster { services: vec![service.clone()], ..cluster.clone() });
+            let host_units = |host: &Host| {
+                let resources = resources(*component, isolated.as_ref().unwrap_or(cluster), host);
                 let mut units: BTreeSet<_> = resources.iter().filter_map(unit).map(str::to_owned).collect();
                 // An import installs its worker outside of any plan.
                 if component.data_unit() == Some(crate::server::UNIT) {
@@ -39,7 +39,7 @@ pub fn sources(cluster: &Cluster) -> Vec<LogSource> {
                 }
                 (!units.is_empty()).then(|| (host.name.clone(), units))
             };
-            let units: Units = hosts.into_iter().filter_map(of_host).collect();
+            let units: Units = hosts.into_iter().filter_map(host_units).collect();
             if !units.is_empty() {
                 sources.push(LogSource { name, units });
             }
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn every_example_has_the_logs_of_its_data_units() {
+    fn log_sources_include_the_data_units_of_every_example() {
         let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap();
         for path in examples.map(|entry| entry.unwrap().path()).filter(|path| path.is_file()) {
             let cluster = model::parse(&std::fs::read_to_string(&path).unwrap()).unwrap();
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn the_secret_environment_of_a_service_is_a_secret_file() {
+    fn secret_files_include_the_secret_environment_of_a_service() {
         let cluster = cluster();
         let files = secret_files(&cluster, &cluster.hosts[0]);
         assert!(files.contains(std::path::Path::new("/etc/quorate/services/wiki/secrets")), "{files:?}");

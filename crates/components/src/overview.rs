@@ -56,7 +56,7 @@ pub fn after(id: &str) -> Vec<&'static str> {
     by_id(id).into_iter().flat_map(|c| c.descriptor().order.after).copied().chain(others).collect()
 }
 
-/// Like [`after`], for steps on every host.
+/// Like [`predecessors`], for steps on every host.
 pub fn after_everywhere(id: &str) -> Vec<&'static str> {
     let others = all().iter().filter(|c| c.descriptor().order.before_everywhere.contains(&id)).map(|c| c.id());
     by_id(id).into_iter().flat_map(|c| c.descriptor().order.after_everywhere).copied().chain(others).collect()
@@ -89,12 +89,12 @@ pub fn hosts_of<'c>(cluster: &'c Cluster, leaf: &str) -> Vec<&'c Host> {
 
 /// The components that the cluster file selects and this version cannot deploy, with their hosts. `apply` refuses them.
 pub fn undeployable(cluster: &Cluster) -> Vec<(&'static dyn Component, Vec<&Host>)> {
-    let of = |component: &'static dyn Component| {
+    let undeployable_hosts = |component: &'static dyn Component| {
         let mut hosts = component.hosts(cluster);
         hosts.retain(|h| component.deployable(cluster, h) == Deployable::Later);
         (component, hosts)
     };
-    all().iter().copied().map(of).filter(|(_, hosts)| !hosts.is_empty()).collect()
+    all().iter().copied().map(undeployable_hosts).filter(|(_, hosts)| !hosts.is_empty()).collect()
 }
 
 /// The components' database accounts. Their passwords are generated, like those of the cluster file's accounts.
@@ -107,7 +107,7 @@ pub fn secrets(cluster: &Cluster) -> Vec<&'static str> {
     all().iter().flat_map(|c| c.logins(cluster).into_iter().chain(c.secrets(cluster))).collect()
 }
 
-/// Adds the contents that plans omit to a resource on its way to a host: manifests, and the platform's values.
+/// Adds the contents that plans omit to a resource before it is sent to a host: manifests, and the platform's values.
 pub fn attach_inputs(
     resource: wire::Resource,
     cluster: &Cluster,
@@ -130,15 +130,15 @@ pub fn hosts_with_data(cluster: &Cluster) -> impl Iterator<Item = &Host> {
 pub fn foundation(cluster: &Cluster, capability: Capability) -> BTreeSet<Capability> {
     let pairs: Vec<_> = all().iter().flat_map(|c| c.failure_model().dependencies(cluster)).collect();
     let mut found = BTreeSet::from([capability]);
-    let mut open = vec![capability];
-    while let Some(upper) = open.pop() {
-        open.extend(pairs.iter().filter(|(u, _)| *u == upper).map(|(_, l)| *l).filter(|l| found.insert(*l)));
+    let mut pending = vec![capability];
+    while let Some(upper) = pending.pop() {
+        pending.extend(pairs.iter().filter(|(u, _)| *u == upper).map(|(_, l)| *l).filter(|l| found.insert(*l)));
     }
     found
 }
 
-/// Whether a capability needs the services of one in its foundation. Services default to `control`, and the platform's login
-/// needs only that endpoint and Kubernetes.
+/// Whether the capability `upper` needs the services of its dependency `lower`. Services default to `control`, and the
+/// platform's login needs only that endpoint and Kubernetes.
 pub fn needs_services(upper: Capability, lower: Capability) -> bool {
     (upper, lower) != (Capability::Platform, Capability::Control)
 }
@@ -149,31 +149,32 @@ pub fn capabilities(cluster: &Cluster) -> Vec<(Capability, Rule)> {
     for (capability, rule) in all().iter().flat_map(|c| c.failure_model().rules(cluster)) {
         contributed.entry(capability).or_default().push(rule);
     }
-    let whole = |capability: Capability| {
+    let full_rule = |capability: Capability| {
         let mut foundation = foundation(cluster, capability);
         foundation.remove(&capability);
         let parts = std::iter::once(capability).chain(foundation);
-        let is_of_service = |rule: &Rule| rule.leaves().first().is_some_and(|(leaf, _)| is_part(leaf, ids::SERVICE));
+        let is_service_rule = |rule: &Rule| rule.leaves().first().is_some_and(|(leaf, _)| is_part(leaf, ids::SERVICE));
         let needed = |lower: Capability| {
             let rules = contributed.get(&lower).into_iter().flatten();
-            rules.filter(move |rule| needs_services(capability, lower) || !is_of_service(rule))
+            rules.filter(move |rule| needs_services(capability, lower) || !is_service_rule(rule))
         };
         let mut rules: Vec<Rule> = parts.flat_map(needed).cloned().collect();
         if rules.len() == 1 { rules.remove(0) } else { Rule::All(rules) }
     };
-    contributed.keys().map(|c| (*c, whole(*c))).collect()
+    contributed.keys().map(|c| (*c, full_rule(*c))).collect()
 }
 
 impl Replicas<'_> {
-    /// What would happen if this host failed now, given which components work on which hosts. A primary needs etcd.
+    /// The effect of losing this host now, given which components work on which hosts. A primary needs etcd.
     pub fn if_lost(&self, host: &HostName, cluster: &Cluster, works: &dyn Fn(&str, &HostName) -> bool) -> Note {
         if self.lacks_etcd() {
             return Note::new("db-fate-no-etcd");
         }
-        let left = |component: &str, other: &HostName| other != host && works(component, other);
+        let still_works = |component: &str, other: &HostName| other != host && works(component, other);
         let rules = capabilities(cluster);
-        let loses = rules.iter().any(|(c, rule)| *c == Capability::Coordination && !rule.holds(Losses::AtOnce, &left));
-        if loses {
+        let loses_etcd =
+            rules.iter().any(|(c, rule)| *c == Capability::Coordination && !rule.holds(Losses::AtOnce, &still_works));
+        if loses_etcd {
             return Note::new("db-fate-loses-etcd");
         }
         let has_link = |other: &HostName| {

@@ -11,7 +11,7 @@ use wire::kubernetes::{ControlPlaneNode, Work};
 use crate::gateway::page;
 use crate::shared::units;
 
-/// One check of one configuration.
+/// A command that checks configuration files.
 #[derive(Clone, Copy, Debug)]
 pub struct Validator {
     /// Path prefixes of the files that it covers.
@@ -22,25 +22,25 @@ pub struct Validator {
     pub command: &'static [&'static str],
     /// The program's path in the engine image, if it runs in the host's root.
     pub linked_program: Option<&'static str>,
-    /// A file of another component without which the check fails, so that it is skipped.
+    /// A file of another component that the check needs. If it is missing, the check is skipped.
     pub requires: Option<&'static str>,
     pub acceptance: Acceptance,
     /// A unit that reloads these files by starting new workers. Its reload command succeeds even if none starts.
     pub reloads: Option<&'static str>,
 }
 
-/// How the result of a check is read.
+/// The success criterion of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Acceptance {
     ExitStatus,
     /// The output contains this text.
     Prints(&'static str),
-    /// The check also fails for problems that the engine tolerates. Only lines that the current files do not cause
-    /// count, and of those only lines with one of these texts, if any are given.
+    /// For checks that also fail on problems that the engine tolerates. Only output lines that the current files do not
+    /// produce are errors. If texts are given, a line must also contain one of them.
     NoNewErrors(&'static [&'static str]),
 }
 
-/// Stands for the unit that a changed file defines or extends.
+/// A placeholder for the unit that a changed file defines or extends.
 pub const UNIT_NAME: &str = "@UNIT@";
 const UNITS: &str = "/etc/systemd/system/";
 const RHEL_NFTABLES: &str = "/etc/sysconfig/nftables.conf";
@@ -147,7 +147,7 @@ impl Validator {
     pub fn command_for(&self, path: &Path) -> Vec<String> {
         let entry = path.to_str().and_then(|path| path.strip_prefix(UNITS)?.split('/').next()).unwrap_or_default();
         let unit = entry.strip_suffix(".d").unwrap_or(entry);
-        self.command.iter().map(|word| if *word == UNIT_NAME { unit } else { *word }.to_owned()).collect()
+        self.command.iter().map(|arg| if *arg == UNIT_NAME { unit } else { *arg }.to_owned()).collect()
     }
 }
 
@@ -183,7 +183,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_input_is_a_file_that_a_component_writes() {
+    fn every_validator_input_is_a_file_that_a_component_writes() {
         let with_dns = include_str!("../../../examples/offline.yaml")
             .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
             .replace("    mirrors:", "    dns: {}\n    mirrors:")
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn old_kubeadm_releases_are_not_asked_to_validate() {
+    fn kubeadm_config_validate_needs_1_28() {
         assert_eq!(["v1.20.15", "v1.27.30", "v1.28.0"].map(has_config_validate), [false, false, true]);
     }
 

@@ -27,7 +27,7 @@ fn agreement_summary(component: &str, file: &str, facts: [Facts; 3]) -> String {
     values.chain(codes).collect::<Vec<_>>().join(" ")
 }
 
-/// A host in a zone, with a deployed server in another one or without any.
+/// Facts with the time zone of the host and, if one is deployed, of its database server.
 fn facts_with_zones((host, server): (&str, Option<&str>)) -> Facts {
     let zone = |name: &str| Zone { name: name.to_owned(), offsets: vec![if name == "UTC" { 0 } else { 28_800 }; 12] };
     let installed = [SHANGHAI, "PRC"].map(str::to_owned).into();
@@ -40,7 +40,7 @@ fn facts_with_zones((host, server): (&str, Option<&str>)) -> Facts {
 }
 
 #[test]
-fn only_the_cluster_file_changes_the_zone_of_a_member() {
+fn only_the_cluster_file_changes_the_time_zone_of_a_database_member() {
     let (new, new_utc) = ((SHANGHAI, None), ("UTC", None));
     let (local, utc) = ((SHANGHAI, Some(SHANGHAI)), (SHANGHAI, Some("UTC")));
     for (key, hosts, expected) in [
@@ -89,7 +89,7 @@ fn a_service_has_one_uid_on_all_hosts() {
 }
 
 #[test]
-fn a_service_without_a_zone_needs_hosts_in_one_zone() {
+fn a_service_without_a_time_zone_warns_if_host_time_zones_differ() {
     for (key, third, warns) in [
         ("", "UTC", true),
         ("", SHANGHAI, false),

@@ -1,4 +1,4 @@
-//! Which hosts take backups, and the server settings that backups need.
+//! The hosts that take backups, and the server settings that backups need.
 
 use crate::common;
 
@@ -14,16 +14,16 @@ fn cluster(to: &str) -> Cluster {
     model::parse(&model::preset(Preset::ThreeNode).replacen("    galera: {}", &backup, 1)).unwrap()
 }
 
-/// Every file that a component writes on a host, and the keys of the rest.
+/// Every file that a component writes on a host, and the keys of its other resources.
 fn files(cluster: &Cluster, component: &str, host: usize) -> String {
     let host = &cluster.hosts[host];
     let facts = common::facts(host);
-    let of = |resource: Resource| match resource {
+    let describe = |resource: Resource| match resource {
         Resource::File { path, content, .. } => format!("{}\n{content}", path.display()),
         other => other.key(),
     };
     let desired = components::by_id(component).unwrap().desired(HostFacts { cluster, host, facts: &facts });
-    desired.into_iter().map(of).collect::<Vec<_>>().join("\n")
+    desired.into_iter().map(describe).collect::<Vec<_>>().join("\n")
 }
 
 #[test]
@@ -65,13 +65,13 @@ fn the_binary_log_timer_uses_the_configured_interval() {
     };
     assert_eq!([5, 120].map(timer), ["OnCalendar=*-*-* *:00/5:00 UTC", "OnCalendar=*-*-* 00/2:00:00 UTC"]);
     // systemd rejects 00/24, and 45 or 90 minutes do not divide an hour.
-    for odd in [7, 45, 90, 1440] {
-        assert_eq!(timer(odd), format!("OnActiveSec={odd}min OnUnitActiveSec={odd}min"));
+    for uneven in [7, 45, 90, 1440] {
+        assert_eq!(timer(uneven), format!("OnActiveSec={uneven}min OnUnitActiveSec={uneven}min"));
     }
 }
 
 #[test]
-fn the_service_sees_the_directory_that_it_writes_to() {
+fn systemd_sandboxing_does_not_hide_the_backup_directory() {
     let hidden = |path: &str| {
         let files = files(&cluster(&format!("{{ directory: {{ path: {path} }} }}")), "backup", 2);
         ["\nProtectHome=yes\n", "\nPrivateTmp=yes\n"].map(|line| files.contains(line))
@@ -86,33 +86,40 @@ fn the_service_sees_the_directory_that_it_writes_to() {
 
 #[test]
 fn backups_enable_binary_logs_with_stable_gtid_domains() {
-    let with = cluster(STORE);
-    let of = |host| files(&with, "galera", host);
-    assert!(of(0).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 173539539\n"), "{}", of(0));
-    assert!(of(2).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 173539541\n"));
+    let with_backups = cluster(STORE);
+    let galera_files = |host| files(&with_backups, "galera", host);
+    assert!(
+        galera_files(0).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 173539539\n"),
+        "{}",
+        galera_files(0)
+    );
+    assert!(galera_files(2).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 173539541\n"));
     // A member keeps its ID when others join or leave.
-    let (galera, host) = (components::by_id("galera").unwrap(), &with.hosts[0]);
-    let present =
-        galera.queries(&with, host).into_iter().find(|query| matches!(query, wire::FactQuery::File(_))).unwrap();
+    let (galera, host) = (components::by_id("galera").unwrap(), &with_backups.hosts[0]);
+    let present = galera
+        .queries(&with_backups, host)
+        .into_iter()
+        .find(|query| matches!(query, wire::FactQuery::File(_)))
+        .unwrap();
     let text = wire::Fact::File(Some("wsrep_gtid_domain_id = 100\ngtid_domain_id = 102\n".to_owned()));
     let facts = wire::Facts { answers: [(present.key(), text)].into(), ..wire::Facts::default() };
-    let desired = galera.desired(components::HostFacts { cluster: &with, host, facts: &facts });
+    let desired = galera.desired(components::HostFacts { cluster: &with_backups, host, facts: &facts });
     assert!(format!("{desired:?}").contains("\\ngtid_domain_id = 102\\n"));
     assert!(!files(&common::cluster(Preset::ThreeNode), "galera", 0).contains("log_bin"));
 }
 
-/// With a binary log, its flush makes commits durable. From MariaDB 11.4, a server without replicas never purges it by
+/// Flushing the binary log makes commits durable. From MariaDB 11.4, a server without replicas never purges it by
 /// default.
 #[test]
 fn servers_with_a_binary_log_flush_and_purge_it() {
-    let backed = |kind: &str| {
+    let with_backup = |kind: &str| {
         let backup = format!("    {kind}\n    backup: {{ to: {STORE}, schedule: every 6h }}\n    #");
         move |example: &str, before: &str| model::parse(&example.replacen(before, &backup, 1)).unwrap()
     };
     let replication = include_str!("../../../examples/replication.yaml");
     let clusters = [
-        ("galera", backed("galera: {}")(model::preset(Preset::ThreeNode), "    galera: {}")),
-        ("mariadb", backed("single: {}")(model::preset(Preset::Single), "    single: {}")),
+        ("galera", with_backup("galera: {}")(model::preset(Preset::ThreeNode), "    galera: {}")),
+        ("mariadb", with_backup("single: {}")(model::preset(Preset::Single), "    single: {}")),
         ("replication", model::parse(replication).unwrap()),
     ];
     for (component, cluster) in clusters {
@@ -126,7 +133,7 @@ fn servers_with_a_binary_log_flush_and_purge_it() {
 #[test]
 fn removing_all_settings_empties_their_file() {
     const KEY: &str = "file:/etc/mysql/mariadb.conf.d/95-quorate-settings.cnf";
-    let of = |settings: &str, owned: &[&str]| {
+    let settings_file = |settings: &str, owned: &[&str]| {
         let text = model::preset(Preset::ThreeNode).replacen(
             "    galera: {}",
             &format!("    {settings}\n    galera: {{}}"),
@@ -143,14 +150,14 @@ fn removing_all_settings_empties_their_file() {
             _ => None,
         })
     };
-    assert_eq!(of("settings: {}", &[]), None);
-    assert_eq!(of("settings: {}", &[KEY]).as_deref(), Some(""), "what was taken out of the file ends");
-    let written = of("settings: { Slow-Query-Log: ON, long_query_time: 0.5, tmp_table_size: 64M }", &[]);
+    assert_eq!(settings_file("settings: {}", &[]), None);
+    assert_eq!(settings_file("settings: {}", &[KEY]).as_deref(), Some(""), "removed settings no longer apply");
+    let written = settings_file("settings: { Slow-Query-Log: ON, long_query_time: 0.5, tmp_table_size: 64M }", &[]);
     assert_eq!(written.as_deref(), Some("long_query_time = 0.5\nslow_query_log = ON\ntmp_table_size = 64M\n"));
 }
 
 #[test]
-fn status_probes_the_timers_and_agents_do_not() {
+fn backup_timers_are_probed_by_status_but_not_by_agents() {
     let cluster = cluster(STORE);
     let (backup, host) = (components::by_id("backup").unwrap(), &cluster.hosts[0]);
     let unit = |probe: wire::Probe| match probe.kind {

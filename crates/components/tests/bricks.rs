@@ -29,24 +29,24 @@ fn cluster(from: &str, to: &str) -> Cluster {
 }
 
 /// The facts of a host in the named state.
-fn facts(place: usize, word: &str) -> Option<Facts> {
-    let label = |place: usize| Some(format!("cluster demo, brick {} of 3, 2 copies", place + 1));
-    let whole = BrickFacts { place: label(place), prepared: true, filled: true, ..BrickFacts::default() };
-    let (brick, served) = match word {
+fn facts(position: usize, state: &str) -> Option<Facts> {
+    let label = |position: usize| Some(format!("cluster demo, brick {} of 3, 2 copies", position + 1));
+    let complete = BrickFacts { place: label(position), prepared: true, filled: true, ..BrickFacts::default() };
+    let (brick, served) = match state {
         "away" => return None,
         "new" => (BrickFacts::default(), false),
         "new-on-system-disk" => (BrickFacts { system_disk: true, ..BrickFacts::default() }, false),
-        "prepared" => (BrickFacts { filled: false, ..whole }, true),
-        "whole" => (whole, true),
+        "prepared" => (BrickFacts { filled: false, ..complete }, true),
+        "whole" => (complete, true),
         "knows-of-a-later-a" => {
-            (BrickFacts { generations: [("shared-client-0".to_owned(), 1)].into(), ..whole }, false)
+            (BrickFacts { generations: [("shared-client-0".to_owned(), 1)].into(), ..complete }, false)
         }
         "serves-beside-a-later-a" => {
-            (BrickFacts { generations: [("shared-client-0".to_owned(), 1)].into(), ..whole }, true)
+            (BrickFacts { generations: [("shared-client-0".to_owned(), 1)].into(), ..complete }, true)
         }
-        "later" => (BrickFacts { generation: 1, ..whole }, false),
-        "left-behind" => (whole, false),
-        "of-other-place" => (BrickFacts { place: label(place + 1), ..whole }, false),
+        "later" => (BrickFacts { generation: 1, ..complete }, false),
+        "left-behind" => (complete, false),
+        "of-other-place" => (BrickFacts { place: label(position + 1), ..complete }, false),
         "foreign" => (BrickFacts { filled: true, ..BrickFacts::default() }, false),
         "emptied" => (BrickFacts::default(), true),
         "unmounted" => (BrickFacts { unmounted: Some("/srv".into()), ..BrickFacts::default() }, true),
@@ -60,25 +60,25 @@ fn facts(place: usize, word: &str) -> Option<Facts> {
     })
 }
 
-/// How a, b and their arbiter start.
-fn starts(cluster: &Cluster, words: &str, recover_with: Option<&str>) -> String {
-    let hosts = ["a", "b", "c"].into_iter().zip(words.split(' ')).enumerate();
-    let facts = hosts.filter_map(|(place, (host, word))| Some((host.into(), facts(place, word)?))).collect();
+/// Summarizes the planned starts of the hosts a, b and their arbiter c.
+fn starts(cluster: &Cluster, states: &str, recover_with: Option<&str>) -> String {
+    let hosts = ["a", "b", "c"].into_iter().zip(states.split(' ')).enumerate();
+    let facts = hosts.filter_map(|(position, (host, state))| Some((host.into(), facts(position, state)?))).collect();
     let recover_with = recover_with.map(HostName::from);
     let membership =
         bricks().membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: recover_with.as_ref() });
-    let word = |start: &Start| match start {
+    let describe = |start: &Start| match start {
         Start::Plain => "plain".to_owned(),
         Start::With { flags, after } => {
             let [Resource::NewBrick(brick)] = flags.as_slice() else { panic!("{flags:?}") };
-            assert_eq!(brick.sources.len(), after.len(), "those that must note it run first");
+            assert_eq!(brick.sources.len(), after.len(), "the sources start first, to mark the new brick");
             format!("new({})", after.iter().map(HostName::as_str).collect::<String>())
         }
         Start::Waits(note) => format!("waits:{}", note.code),
         Start::Refused(note) => format!("refused:{}", note.code),
-        Start::Clear(acts) => panic!("{acts:?}"),
+        Start::Clear(actions) => panic!("{actions:?}"),
     };
-    membership.starts.values().map(word).collect::<Vec<_>>().join(" ")
+    membership.starts.values().map(describe).collect::<Vec<_>>().join(" ")
 }
 
 #[test]
@@ -111,7 +111,7 @@ fn a_stale_brick_is_never_served_as_current() {
     assert_eq!(
         starts(&cluster, "emptied whole whole", Some("a")),
         "new(bc) plain plain",
-        "no word costs files that are there"
+        "recovery never discards existing files"
     );
 }
 
@@ -121,14 +121,14 @@ fn two_replicas_without_an_arbiter_need_an_explicit_opt_in() {
     let two = two.join("\n").replace("a, address: 10.88.0.11, roles: [", "a, address: 10.88.0.11, roles: [control, ");
     let refused = "refused:glusterfs-no-arbiter refused:glusterfs-no-arbiter";
     assert_eq!(starts(&model::parse(&two).unwrap(), "new new", None), refused);
-    let agreed = two.replace("glusterfs: {}", "glusterfs: { arbiters: [] }");
-    assert_eq!(starts(&model::parse(&agreed).unwrap(), "new new", None), "new() new()");
+    let opted_in = two.replace("glusterfs: {}", "glusterfs: { arbiters: [] }");
+    assert_eq!(starts(&model::parse(&opted_in).unwrap(), "new new", None), "new() new()");
 }
 
 #[test]
 fn a_brick_moves_only_when_its_host_is_removed() {
     let before = cluster("", "");
-    assert_eq!(before.glusterfs().unwrap().sets[0].arbiter, Some("c".into()), "the one that fails apart from both");
+    assert_eq!(before.glusterfs().unwrap().sets[0].arbiter, Some("c".into()), "it shares no rack with a replica");
     let a = "    - { name: a, address: 10.88.0.11, roles: [storage], failureDomain: { rack: r1 } }\n";
     let last = "  storage:";
     let swapped = model::parse(&FILE.replace(a, "").replace(last, &format!("{a}{last}"))).unwrap();
@@ -173,10 +173,10 @@ fn a_host_that_is_renamed_in_the_file_keeps_its_brick() {
 }
 
 #[test]
-fn the_watcher_restarts_when_it_learns_the_addresses_of_its_peers() {
+fn a_changed_watcher_configuration_triggers_the_brick_watcher_unit() {
     let cluster = cluster("", "");
     let desired = bricks().desired(HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
     let file = desired.iter().find(|resource| resource.key().ends_with(wire::storage::WATCH)).unwrap();
-    let units: Vec<_> = file.triggers().iter().map(|touch| touch.unit.clone()).collect();
+    let units: Vec<_> = file.triggers().iter().map(|trigger| trigger.unit.clone()).collect();
     assert_eq!(units, [wire::storage::BRICK_WATCH_UNIT]);
 }

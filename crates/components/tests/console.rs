@@ -1,4 +1,4 @@
-//! The console's place in a cluster: its virtual IP, its port, and what it must not affect.
+//! The console's virtual IP, port and credentials, and its isolation from other components.
 
 use crate::common;
 
@@ -15,7 +15,7 @@ fn with(name: &str, console: &str) -> Result<Cluster, model::Problems> {
 }
 
 #[test]
-fn a_plain_key_selects_the_most_dependable_virtual_ip_of_the_control_hosts() {
+fn an_empty_console_section_defaults_to_the_most_available_vip() {
     let (none, quorum) = (Some("console-no-vip"), Some("console-vip-needs-quorum"));
     for (name, endpoint, warning) in [
         ("single", Some("platform"), None),
@@ -41,7 +41,7 @@ fn a_plain_key_selects_the_most_dependable_virtual_ip_of_the_control_hosts() {
 }
 
 #[test]
-fn a_port_of_another_component_is_a_clash() {
+fn a_console_port_that_another_component_uses_is_a_conflict() {
     for (port, other) in [(9346, Some("agent")), (2379, Some("etcd")), (9443, None)] {
         let cluster = with("three-node", &format!("{{ port: {port} }}")).unwrap();
         let clash = components::console_clash(&cluster).map(|(_, note)| note.args["component"].clone());
@@ -50,7 +50,7 @@ fn a_port_of_another_component_is_a_clash() {
 }
 
 #[test]
-fn it_fits_every_example_and_changes_no_capability_or_virtual_ip() {
+fn adding_the_console_to_any_example_changes_no_capability_or_vip() {
     let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap().flatten();
     for path in examples.map(|entry| entry.path()).filter(|path| path.is_file()) {
         let name = path.file_stem().unwrap().to_str().unwrap();
@@ -68,7 +68,7 @@ fn it_fits_every_example_and_changes_no_capability_or_virtual_ip() {
 }
 
 #[test]
-fn its_only_credentials_are_its_password_and_a_server_certificate() {
+fn the_console_has_only_its_password_and_a_server_certificate() {
     let (cluster, console) = (with("five-node", "{}").unwrap(), components::by_id("console").unwrap());
     assert_eq!(components::console::urls(&cluster), [100, 11, 12, 13].map(|n| format!("https://10.88.0.{n}:9350")));
     let host = &cluster.hosts[0];
@@ -127,7 +127,7 @@ fn the_expiry_of_a_site_certificate_is_monitored_but_blocks_no_step() {
 }
 
 #[test]
-fn the_configuration_of_a_released_console_is_unchanged() {
+fn the_serialized_console_configuration_is_backward_compatible() {
     let released = r#"{"port":9350,"endpoint":"platform"}"#;
     let console: model::Console = serde_json::from_str(released).unwrap();
     assert_eq!(serde_json::to_string(&console).unwrap(), released);

@@ -11,13 +11,13 @@ use wire::{Fact, FactQuery, Facts, Resource};
 
 const EXAMPLE: &str = include_str!("../../../examples/kubernetes.yaml");
 
-/// `keys` starts with the version.
+/// The example cluster. `keys` is the Kubernetes version, optionally followed by other `platform` keys.
 fn cluster(keys: &str) -> Cluster {
     let line = EXAMPLE.lines().find(|line| line.starts_with("  platform:")).unwrap();
     model::parse(&EXAMPLE.replacen(line, &format!("  platform: {{ kind: kubernetes, version: {keys} }}"), 1)).unwrap()
 }
 
-/// The work of a component by host. `None` is an unreachable node.
+/// The planned Kubernetes actions of a component, by host. `None` is an unreachable node.
 fn work(component: &str, cluster: &Cluster, nodes: &[Option<NodeFacts>]) -> Vec<(HostName, Work)> {
     let facts = |node: &NodeFacts| Facts {
         answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::new(node.clone())))].into(),
@@ -26,9 +26,10 @@ fn work(component: &str, cluster: &Cluster, nodes: &[Option<NodeFacts>]) -> Vec<
     let hosts = cluster.hosts.iter().zip(nodes);
     let facts = hosts.filter_map(|(host, node)| Some((host.name.clone(), facts(node.as_ref()?)))).collect();
     let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
-    let acts = components::by_id(component).unwrap().membership().plan(view).then.into_iter();
-    let acts = acts.flat_map(|(host, acts)| acts.into_iter().map(move |act| (host.clone(), act)));
-    acts.filter_map(|(host, act)| if let Resource::Kubernetes(work) = act { Some((host, work)) } else { None })
+    let actions = components::by_id(component).unwrap().membership().plan(view).then.into_iter();
+    let actions = actions.flat_map(|(host, actions)| actions.into_iter().map(move |action| (host.clone(), action)));
+    actions
+        .filter_map(|(host, action)| if let Resource::Kubernetes(work) = action { Some((host, work)) } else { None })
         .collect()
 }
 
@@ -39,8 +40,8 @@ fn master(cluster: &Cluster, index: usize) -> ControlPlaneNode {
     master
 }
 
-fn flags(master: &ControlPlaneNode, component: &str) -> BTreeMap<String, String> {
-    let document: Value = serde_saphyr::from_str(master.kubeadm.split("\n---\n").next().unwrap()).unwrap();
+fn flags(node: &ControlPlaneNode, component: &str) -> BTreeMap<String, String> {
+    let document: Value = serde_saphyr::from_str(node.kubeadm.split("\n---\n").next().unwrap()).unwrap();
     let pair = |arg: &Value| ["name", "value"].map(|key| arg[key].as_str().unwrap().to_owned()).into();
     match &document[component]["extraArgs"] {
         Value::Array(list) => list.iter().map(pair).collect(),
@@ -49,7 +50,7 @@ fn flags(master: &ControlPlaneNode, component: &str) -> BTreeMap<String, String>
 }
 
 #[test]
-fn every_release_has_the_secure_defaults_and_the_files_of_its_flags() {
+fn every_kubernetes_version_gets_secure_default_flags_and_their_files() {
     for minor in model::Kubernetes::MINORS {
         let master = master(&cluster(&format!("1.{minor}.1")), 0);
         for component in ["apiServer", "controllerManager", "scheduler"] {
@@ -68,7 +69,7 @@ fn every_release_has_the_secure_defaults_and_the_files_of_its_flags() {
 }
 
 #[test]
-fn the_operators_values_override_defaults_and_stay_text() {
+fn custom_args_override_defaults_and_are_passed_verbatim() {
     let keys = r#"audit: { enabled: false }, scheduler: { files: { a.yaml: text }, mounts: [/srv/site/] },
         apiServer: { args: { profiling: true, a: '"}, #$(HOME)', enable-admission-plugins: AlwaysPullImages } }"#;
     for version in ["1.20.3", "1.34.3"] {

@@ -11,13 +11,13 @@ use wire::{EtcdChange, Fact, FactQuery, Resource};
 /// The observed state of a member.
 #[derive(Clone, Copy, PartialEq)]
 enum Host {
-    /// Not reached.
+    /// Unreachable.
     Absent,
-    /// Reached, without data.
+    /// Reachable, without data.
     Empty,
     /// With data, and etcd does not answer.
     Data,
-    /// Without data, though it has come up before.
+    /// Without data, although it has run before.
     Gone,
     /// With data, it has run before, and etcd does not answer.
     Stopped,
@@ -27,19 +27,19 @@ enum Host {
     Damaged,
     /// With data, left in the middle of a restore.
     LocalOnly,
-    /// With data, and it reports these members as having ever started.
+    /// With data, and its member list shows these members as started.
     Lists(&'static [&'static str]),
 }
 use Host::{Absent, Alone, Damaged, Data, Empty, Gone, Lists, LocalOnly, Stopped};
 
-/// The start of every reached member, in a word.
+/// Summarizes the planned start of every reachable member.
 fn starts(preset: Preset, hosts: &[Host]) -> String {
     recovered(preset, hosts, None)
 }
 
 /// Like [`starts`], with the member that the operator has chosen for recovery.
-fn recovered(preset: Preset, hosts: &[Host], with: Option<&str>) -> String {
-    start_summary(cluster(preset), hosts, with)
+fn recovered(preset: Preset, hosts: &[Host], recover_with: Option<&str>) -> String {
+    start_summary(cluster(preset), hosts, recover_with)
 }
 
 fn five_members() -> model::Cluster {
@@ -58,15 +58,15 @@ fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) ->
             let host = members.iter().find(|m| m.name.as_str() == name).unwrap();
             format!("https://{}:2380", host.address)
         };
-        let known = |started: &[&str]| {
-            let one = |name: &str| EtcdMember {
+        let member_list = |started: &[&str]| {
+            let entry = |name: &str| EtcdMember {
                 id: format!("id-{name}"),
                 name: name.to_owned(),
                 peer_urls: vec![peer_url(name)],
                 client_urls: started.contains(&name).then(|| format!("https://{name}:2379")).into_iter().collect(),
                 learner: false,
             };
-            members.iter().map(|m| one(m.name.as_str())).collect::<Vec<_>>()
+            members.iter().map(|m| entry(m.name.as_str())).collect::<Vec<_>>()
         };
         for query in etcd.queries(&cluster, member) {
             let fact = match &query {
@@ -76,10 +76,11 @@ fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) ->
                 FactQuery::File(_) => Fact::File((*seen == Damaged).then(|| "hash".to_owned())),
                 FactQuery::Exists(_) => Fact::Exists(!matches!(seen, Empty | Gone)),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match seen {
-                    Lists(started) => Ok(known(started)),
+                    Lists(started) => Ok(member_list(started)),
                     Alone => {
-                        let own =
-                            known(&[member.name.as_str()]).into_iter().filter(|m: &EtcdMember| m.name == member.name.0);
+                        let own = member_list(&[member.name.as_str()])
+                            .into_iter()
+                            .filter(|m: &EtcdMember| m.name == member.name.0);
                         Ok(own.map(|m| EtcdMember { id: "restored".to_owned(), ..m }).collect())
                     }
                     _ => Err("connection refused".to_owned()),
@@ -97,7 +98,7 @@ fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) ->
     }
     let starts: BTreeMap<_, _> =
         etcd.membership().plan(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: with.as_ref() }).starts;
-    let word = |start: &Start| match start {
+    let describe = |start: &Start| match start {
         Start::Plain => "plain".to_owned(),
         Start::With { flags, after }
             if matches!(
@@ -123,11 +124,11 @@ fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) ->
         Start::Waits(note) | Start::Refused(note) => format!("({note})"),
         Start::Clear(_) => "clears".to_owned(),
     };
-    starts.iter().map(|(host, start)| format!("{host} {}", word(start))).collect::<Vec<_>>().join(", ")
+    starts.iter().map(|(host, start)| format!("{host} {}", describe(start))).collect::<Vec<_>>().join(", ")
 }
 
 #[test]
-fn three_members() {
+fn each_of_three_members_bootstraps_joins_or_waits_according_to_its_data() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let cases: &[(&str, [Host; 3], &str)] = &[
         ("new hosts", [Empty, Empty, Empty], "node1 founds, node2 founds, node3 founds"),
@@ -225,7 +226,7 @@ fn an_interrupted_restore_resumes_only_on_request() {
 }
 
 #[test]
-fn the_operator_chooses_between_two_working_clusters() {
+fn split_brain_is_resolved_only_by_the_operators_choice() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let split = [Alone, Lists(ALL), Lists(ALL)];
     let with = |host| recovered(Preset::ThreeNode, &split, host);
@@ -263,7 +264,7 @@ fn a_damaged_member_rejoins_and_is_a_recovery_source_only_as_the_last_copy() {
 }
 
 #[test]
-fn one_member() {
+fn a_single_member_bootstraps_only_on_a_new_host() {
     let cases = [
         ("a new host", Empty, "node1 founds"),
         ("with data", Data, "node1 plain"),
@@ -284,14 +285,14 @@ fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
     let before = cluster(Preset::ThreeNode);
     let after = model::parse(&change(model::preset(Preset::ThreeNode).to_owned())).unwrap();
     let etcd = components::by_id("etcd").unwrap();
-    let one = |host: &model::Host| EtcdMember {
+    let entry = |host: &model::Host| EtcdMember {
         id: host.name.to_string(),
         name: host.name.to_string(),
         peer_urls: vec![format!("https://{}:2380", host.address)],
         client_urls: vec![format!("https://{}:2379", host.address)],
         learner: false,
     };
-    let known: Vec<_> = etcd.hosts(&before).into_iter().map(one).collect();
+    let member_list: Vec<_> = etcd.hosts(&before).into_iter().map(entry).collect();
     let mut seen: BTreeMap<_, _> = after.hosts.iter().map(|h| (h.name.clone(), facts(h))).collect();
     for member in etcd.hosts(&after) {
         let runs = before.hosts.iter().any(|h| h.address == member.address);
@@ -299,7 +300,7 @@ fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
             let fact = match &query {
                 FactQuery::Exists(path) if path.ends_with(components::ETCD_LOCAL_ONLY) => Fact::Exists(false),
                 FactQuery::Exists(_) => Fact::Exists(runs),
-                FactQuery::EtcdMembers { .. } if runs => Fact::EtcdMembers(Ok(known.clone())),
+                FactQuery::EtcdMembers { .. } if runs => Fact::EtcdMembers(Ok(member_list.clone())),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("connection refused".to_owned())),
                 _ => continue,
             };
@@ -318,15 +319,15 @@ fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
 fn renamed_moved_and_unknown_members_are_refused() {
     let none: [&str; 0] = [];
     assert_eq!(changed(|text| text), (String::new(), vec![]));
-    let (refused, strangers) = changed(|text| text.replace("node3", "omega"));
+    let (refused, unknown_members) = changed(|text| text.replace("node3", "omega"));
     assert_eq!(
-        (refused.as_str(), strangers.as_slice()),
+        (refused.as_str(), unknown_members.as_slice()),
         ("omega etcd-member-renamed", none.map(String::from).as_slice())
     );
-    let (refused, strangers) = changed(|text| text.replace("10.88.0.13", "10.88.0.23"));
-    assert_eq!((refused.as_str(), strangers.len()), ("node3 etcd-member-moved", 0));
-    let (refused, strangers) = changed(|text| text.replace("node3", "node4").replace("10.88.0.13", "10.88.0.14"));
-    assert_eq!((refused.as_str(), strangers), ("node4 etcd-join-needs-all", vec!["node3".to_owned()]));
+    let (refused, unknown_members) = changed(|text| text.replace("10.88.0.13", "10.88.0.23"));
+    assert_eq!((refused.as_str(), unknown_members.len()), ("node3 etcd-member-moved", 0));
+    let (refused, unknown_members) = changed(|text| text.replace("node3", "node4").replace("10.88.0.13", "10.88.0.14"));
+    assert_eq!((refused.as_str(), unknown_members), ("node4 etcd-join-needs-all", vec!["node3".to_owned()]));
 }
 
 /// Adds two hosts to a running cluster of three. `seen` returns their existing member entries.
@@ -336,15 +337,15 @@ fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]
                 - { name: node5, address: 10.88.0.15, roles: [control] }\n";
     let after = model::parse(&model::preset(Preset::ThreeNode).replace("  hosts:\n", more)).unwrap();
     let etcd = components::by_id("etcd").unwrap();
-    let of = |host: &model::Host, name: &str, learner| EtcdMember {
+    let entry = |host: &model::Host, name: &str, learner| EtcdMember {
         id: format!("id-{}", host.name),
         name: name.to_owned(),
         peer_urls: vec![format!("https://{}:2380", host.address)],
         client_urls: if name.is_empty() { vec![] } else { vec![format!("https://{}:2379", host.address)] },
         learner,
     };
-    let mut known: Vec<_> = etcd.hosts(&before).into_iter().map(|h| of(h, h.name.as_str(), false)).collect();
-    known.extend(after.hosts.iter().filter_map(&seen));
+    let mut member_list: Vec<_> = etcd.hosts(&before).into_iter().map(|h| entry(h, h.name.as_str(), false)).collect();
+    member_list.extend(after.hosts.iter().filter_map(&seen));
     let mut facts: BTreeMap<_, _> = after.hosts.iter().map(|h| (h.name.clone(), facts(h))).collect();
     for member in etcd.hosts(&after) {
         let runs = before.host(&member.name).is_some();
@@ -352,7 +353,7 @@ fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]
             let fact = match &query {
                 FactQuery::Exists(path) if path.ends_with(components::ETCD_LOCAL_ONLY) => Fact::Exists(false),
                 FactQuery::Exists(_) => Fact::Exists(runs || with_data.contains(&member.name.as_str())),
-                FactQuery::EtcdMembers { .. } if runs => Fact::EtcdMembers(Ok(known.clone())),
+                FactQuery::EtcdMembers { .. } if runs => Fact::EtcdMembers(Ok(member_list.clone())),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(Err("a learner".to_owned())),
                 _ => continue,
             };
@@ -369,7 +370,7 @@ fn start_actions(membership: &components::MembershipPlan, host: &str) -> (bool, 
 }
 
 #[test]
-fn new_members_join_one_after_another_and_then_vote() {
+fn new_members_join_one_at_a_time_as_learners_and_are_promoted() {
     let member = |host: &model::Host, name: &str, learner| EtcdMember {
         id: "7".to_owned(),
         name: name.to_owned(),
@@ -387,21 +388,24 @@ fn new_members_join_one_after_another_and_then_vote() {
     assert_eq!(after, &[model::HostName::from("node4")]);
     assert_eq!(new.remarks[0].to_string(), "plan-etcd-joins hosts=node4, node5");
     // Runs that were interrupted after the member was added, and before it was promoted.
-    let let_in = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "", true)), &[]);
-    assert_eq!(start_actions(&let_in, "node4"), (true, votes("node4")));
-    let learns = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "node4", true)), &["node4"]);
-    assert_eq!((start_actions(&learns, "node4"), start_actions(&learns, "node5").0), ((false, votes("node4")), true));
+    let added = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "", true)), &[]);
+    assert_eq!(start_actions(&added, "node4"), (true, votes("node4")));
+    let unpromoted = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "node4", true)), &["node4"]);
+    assert_eq!(
+        (start_actions(&unpromoted, "node4"), start_actions(&unpromoted, "node5").0),
+        ((false, votes("node4")), true)
+    );
     // A learner that was added, never started, and is not in the cluster file.
-    let strange = EtcdMember {
+    let unknown_learner = EtcdMember {
         id: "9".to_owned(),
         name: String::new(),
         peer_urls: vec!["https://10.88.0.99:2380".to_owned()],
         client_urls: vec![],
         learner: true,
     };
-    let in_the_way = joining(|h| (h.name.as_str() == "node1").then(|| strange.clone()), &[]);
-    assert!(in_the_way.unknown_members.is_empty());
-    assert!(in_the_way.then.values().flatten().any(|act| act.key() == "etcdLeave:"));
+    let with_unknown_learner = joining(|h| (h.name.as_str() == "node1").then(|| unknown_learner.clone()), &[]);
+    assert!(with_unknown_learner.unknown_members.is_empty());
+    assert!(with_unknown_learner.then.values().flatten().any(|action| action.key() == "etcdLeave:"));
     // The data of a previously removed member is useless.
     assert_eq!(start_actions(&joining(|_| None, &["node4"]), "node4"), (true, votes("node4")));
 }

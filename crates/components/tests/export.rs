@@ -28,24 +28,24 @@ fn healthy_export() -> ExportFacts {
 }
 
 /// The findings other than `export-mounts`, and whether the host is refused.
-fn findings_summary(cluster: &Cluster, examined: Option<ExportCheckResult>) -> (String, bool) {
+fn findings_summary(cluster: &Cluster, check_result: Option<ExportCheckResult>) -> (String, bool) {
     let host = &cluster.hosts[0];
-    let facts = Facts { answers: [("export".to_owned(), Fact::Export(examined))].into(), ..Facts::default() };
+    let facts = Facts { answers: [("export".to_owned(), Fact::Export(check_result))].into(), ..Facts::default() };
     let findings = mounts().preflight().host_findings(HostFacts { cluster, host, facts: &facts }).into_iter();
-    let words: Vec<_> = findings
+    let lines: Vec<_> = findings
         .filter(|f| f.note.code != "export-mounts")
         .map(|f| format!("{:?} {}", f.severity, f.note.code))
         .collect();
     let facts = [(host.name.clone(), facts)].into();
     let starts = mounts().membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: None }).starts;
-    (words.join(", "), matches!(starts.get(&host.name), Some(Start::Refused(_))))
+    (lines.join(", "), matches!(starts.get(&host.name), Some(Start::Refused(_))))
 }
 
 #[test]
 fn data_loss_risks_are_errors_and_other_problems_are_warnings() {
     let cluster = model::parse(FILE).unwrap();
-    let tight = Disk { size: 100 << 30, free: 1 << 30, ..Disk::default() };
-    for (found, words, refused) in [
+    let nearly_full = Disk { size: 100 << 30, free: 1 << 30, ..Disk::default() };
+    for (found, expected, refused) in [
         (healthy_export(), "Info export-locks", false),
         (ExportFacts { root_stays: false, ..healthy_export() }, "Warning export-squashes, Info export-locks", false),
         (ExportFacts { locks: Locks::Doubled, ..healthy_export() }, "Error export-locks-doubled", true),
@@ -53,13 +53,13 @@ fn data_loss_risks_are_errors_and_other_problems_are_warnings() {
         (ExportFacts { locks: Locks::Granted, ..healthy_export() }, "Info export-locks-alone", false),
         (ExportFacts { locks: Locks::Untried, ..healthy_export() }, "Warning export-locks-untried", false),
         (
-            ExportFacts { disk: tight, round_trip_us: 9000, ..healthy_export() },
+            ExportFacts { disk: nearly_full, round_trip_us: 9000, ..healthy_export() },
             "Info export-locks, Warning export-filling, Warning export-far",
             false,
         ),
         (ExportFacts { disk: Disk::default(), ..healthy_export() }, "Info export-locks", false),
     ] {
-        assert_eq!(findings_summary(&cluster, Some(Ok(found))), (words.to_owned(), refused));
+        assert_eq!(findings_summary(&cluster, Some(Ok(found))), (expected.to_owned(), refused));
     }
     assert_eq!(
         findings_summary(&cluster, Some(Err(Note::new("export-denied")))),
@@ -80,7 +80,7 @@ fn the_first_two_hosts_test_each_others_locks() {
     let cluster = model::parse(FILE).unwrap();
     let partner = |host| {
         mounts().queries(&cluster, host).into_iter().find_map(|query| match query {
-            FactQuery::Export(examination) => examination.partner,
+            FactQuery::Export(check) => check.partner,
             _ => None,
         })
     };
@@ -88,7 +88,7 @@ fn the_first_two_hosts_test_each_others_locks() {
 }
 
 #[test]
-fn only_version_3_needs_a_package_and_statd() {
+fn only_nfs_v3_needs_a_package_and_statd() {
     let needs = |file: &str| {
         let cluster = model::parse(file).unwrap();
         let desired =

@@ -22,8 +22,8 @@ spec:
 ";
 
 /// The facts of a host in the named state.
-fn facts(word: &str) -> Option<Facts> {
-    let (sets, held) = match word {
+fn facts(state: &str) -> Option<Facts> {
+    let (sets, held) = match state {
         "away" => return None,
         "new" | "forgotten" => (0, None),
         "former" => (1, None),
@@ -36,7 +36,7 @@ fn facts(word: &str) -> Option<Facts> {
     let file = (sets > 0).then(|| "    type cluster/replicate\n".repeat(sets));
     Some(Facts {
         came_up: file.iter().map(|_| MOUNT_UNIT.to_owned()).collect(),
-        owned: (word != "new").then(|| format!("unit:{MOUNT_UNIT}")).into_iter().collect(),
+        owned: (state != "new").then(|| format!("unit:{MOUNT_UNIT}")).into_iter().collect(),
         answers: [answer(&format!("{MOUNT_DIR}/{CLIENT}"), file), answer(HELD, held.map(str::to_owned))].into(),
         ..Facts::default()
     })
@@ -61,10 +61,11 @@ fn all_mounts_stop_before_any_restarts() {
         ("held away current new", "release2 -2"),
         ("current current former new", "-2 -2 hold1"),
     ] {
-        let each = ["a", "b", "c", "d"].into_iter().zip(hosts.split(' '));
-        let facts: BTreeMap<HostName, _> = each.filter_map(|(host, word)| Some((host.into(), facts(word)?))).collect();
+        let states = ["a", "b", "c", "d"].into_iter().zip(hosts.split(' '));
+        let facts: BTreeMap<HostName, _> =
+            states.filter_map(|(host, state)| Some((host.into(), facts(state)?))).collect();
         let starts = mounts.membership().plan(ClusterFacts { cluster, facts: &facts, recover_with: None }).starts;
-        let word = |host: &model::Host| {
+        let describe = |host: &model::Host| {
             let sets = |resource| match resource {
                 Resource::File { path, content, .. } if path.ends_with(CLIENT) => {
                     Some(content.matches("cluster/replicate").count())
@@ -77,13 +78,13 @@ fn all_mounts_stop_before_any_restarts() {
                 .find_map(sets)?;
             let start = match starts.get(&host.name) {
                 None => "-",
-                Some(Start::Clear(acts)) if *acts == [Resource::Growth(Growth::Hold)] => "hold",
+                Some(Start::Clear(actions)) if *actions == [Resource::Growth(Growth::Hold)] => "hold",
                 Some(Start::With { flags, .. }) if *flags == [Resource::Growth(Growth::Release)] => "release",
                 Some(Start::Waits(note) | Start::Refused(note)) => &note.code,
                 other => panic!("{other:?}"),
             };
             Some(format!("{start}{sets}"))
         };
-        assert_eq!(cluster.hosts.iter().filter_map(word).collect::<Vec<_>>().join(" "), expected, "{hosts}");
+        assert_eq!(cluster.hosts.iter().filter_map(describe).collect::<Vec<_>>().join(" "), expected, "{hosts}");
     }
 }

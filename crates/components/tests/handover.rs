@@ -50,7 +50,7 @@ fn commands(handover: &Handover) -> String {
 }
 
 #[test]
-fn ocboot_gets_masters_workers_and_the_database_by_their_virtual_ips() {
+fn the_ocboot_config_has_all_nodes_and_the_api_and_database_vips() {
     let workers = "    - { name: node6, address: 10.88.0.16, roles: [compute] }\n\n  endpoints:";
     let config = yaml(&prepare("cloudpods-5", &[("\n  endpoints:", workers)]).unwrap(), "config.yml");
     let node = |n: u8| json!({ "hostname": format!("10.88.0.{n}"), "user": "root", "port": 22, "host_networks": format!("eth0/br0/10.88.0.{n}") });
@@ -80,7 +80,7 @@ fn ocboot_gets_masters_workers_and_the_database_by_their_virtual_ips() {
 }
 
 #[test]
-fn two_keepalived_never_share_a_router_id() {
+fn quorate_and_the_platform_never_share_a_vrrp_router_id() {
     // 10880100 % 255 is 15, which is also the last octet of the database's address.
     let text = example("cloudpods-5", &[("10.88.0.101", "10.88.0.15"), ("address: 10.88.0.15", "address: 10.88.0.25")]);
     let vrids: Vec<_> = model::parse(&text).unwrap().vips().map(|(_, vip)| vip.vrid).collect();
@@ -90,7 +90,7 @@ fn two_keepalived_never_share_a_router_id() {
 }
 
 #[test]
-fn rke_and_helm_get_the_hosts_and_what_is_outside() {
+fn rke_and_helm_configs_list_the_hosts_and_external_services() {
     let handover = prepare("rainbond-5.17-external", &[]).unwrap();
     let (rke, values) = (yaml(&handover, "cluster.yml"), yaml(&handover, "values.yaml"));
     let first = json!({ "address": "10.88.0.11", "hostname_override": "node1", "user": "root", "port": "22", "role": ["controlplane", "etcd", "worker"] });
@@ -108,7 +108,7 @@ fn rke_and_helm_get_the_hosts_and_what_is_outside() {
 }
 
 #[test]
-fn on_quorates_kubernetes_only_helm_is_left() {
+fn rainbond_5_on_managed_kubernetes_needs_only_helm() {
     let with_class = prepare("rainbond-5.17-kubernetes", &[]).unwrap();
     assert_eq!(yaml(&with_class, "values.yaml")["Cluster"]["RWX"]["config"]["storageClassName"], "shared");
     assert!(!commands(&with_class).contains("nfs"));
@@ -126,7 +126,7 @@ fn on_quorates_kubernetes_only_helm_is_left() {
 }
 
 #[test]
-fn cloudpods_chart_gets_the_database_and_the_address_of_quorates_kubernetes() {
+fn cloudpods_chart_values_have_the_database_and_the_public_endpoint() {
     let with = |changes: &[(&str, &str)]| {
         let handover = prepare("cloudpods-kubernetes", changes).unwrap();
         (yaml(&handover, "cloudpods-values.yaml"), commands(&handover))
@@ -210,7 +210,7 @@ fn rainbond_6_reports_why_its_console_or_volumes_are_not_redundant() {
 }
 
 #[test]
-fn rainbond_6_is_refused_without_kubernetes_or_with_etcd_on_its_gateways_port() {
+fn rainbond_6_is_refused_without_kubernetes_or_with_an_etcd_port_conflict() {
     assert_eq!(
         prepare("rainbond-5.17-external", &[("version: 5.17", "version: 6.9")]).unwrap_err(),
         ["handover-needs-kubernetes"]
@@ -237,7 +237,7 @@ fn rancher_2_is_served_at_the_virtual_ip_without_an_ingress_controller() {
 }
 
 #[test]
-fn rancher_2_follows_the_sites_load_balancer_registry_and_proxy() {
+fn rancher_2_uses_an_external_load_balancer_registry_and_proxy() {
     let balancer = ("vip: 10.88.0.100, names: [rancher.example.com]", "external: { address: lb.example.com }");
     let registry =
         "  services: [{ name: hub, external: { address: hub.example.com }, capability: artifacts }]\n  endpoints:";
@@ -256,7 +256,7 @@ fn rancher_2_follows_the_sites_load_balancer_registry_and_proxy() {
 }
 
 #[test]
-fn ocboot_is_named_by_the_tag_that_installs_the_expected_kubernetes() {
+fn the_ocboot_tag_depends_on_the_cloudpods_version() {
     for (version, line) in [("3.10.15", "plain"), ("3.11.7", "plain"), ("3.11.9", "master"), ("4.0.3", "master")] {
         let handover = prepare("cloudpods-3", &[("3.11.9", version)]).unwrap();
         let step = handover.steps.iter().find(|step| step.code == "handover-cloudpods").unwrap();
@@ -273,14 +273,15 @@ fn cloudpods_console_is_replicated_through_its_operator() {
 }
 
 #[test]
-fn grctl_adds_managers_before_the_others() {
+fn grctl_adds_management_nodes_before_compute_nodes() {
     let nas = ("glusterfs: { replicas: 2 }", "external: { address: nas.example.com }");
     let shared = [nas, ("compute, storage", "compute")];
     let own = ("etcd: { by: platform }", "");
     let refused = prepare("rainbond-5.1-shared", &[own]).unwrap_err();
     assert_eq!(refused, ["handover-rainbond-etcd hosts=manage1, manage2, manage3"]);
-    let apart = ("\n  endpoints:", "    - { name: etcd1, address: 10.88.0.16, roles: [etcd] }\n\n  endpoints:");
-    let handover = prepare("rainbond-5.1-shared", &[shared[0], shared[1], own, apart]).unwrap();
+    let dedicated_etcd =
+        ("\n  endpoints:", "    - { name: etcd1, address: 10.88.0.16, roles: [etcd] }\n\n  endpoints:");
+    let handover = prepare("rainbond-5.1-shared", &[shared[0], shared[1], own, dedicated_etcd]).unwrap();
     assert_eq!(prepare("rainbond-5.1-shared", &shared).unwrap(), handover);
     assert_eq!(handover.files[0].1.expose(), PASSWORD);
     let refused = prepare("rainbond-5.1-shared", &[shared[0], shared[1], ("user: root", "user: ops")]);
@@ -322,9 +323,8 @@ fn an_invalid_handover_is_refused_with_all_reasons() {
     assert_eq!(refused("rainbond-5.17", ("5.17 }", "5.17.1 }")), ["handover-needs-database"]);
 }
 
-/// Compares the components' ports with the platform's.
 #[test]
-fn no_example_has_a_component_at_a_port_of_its_platform() {
+fn no_example_has_a_port_conflict_with_its_platform() {
     for name in [
         "cloudpods-3",
         "cloudpods-4",
@@ -343,10 +343,11 @@ fn no_example_has_a_component_at_a_port_of_its_platform() {
 }
 
 #[test]
-fn dces_two_files_mirror_each_other() {
-    let odd = ("/home/offline", "\"/home/离线 'v1' #2\"");
+fn dce_primary_and_standby_configs_differ_only_in_the_bootstrap_address() {
+    let special_path = ("/home/offline", "\"/home/离线 'v1' #2\"");
     let handover =
-        prepare("dce-5", &[odd, ("vip: 10.88.0.102,", "vip: 10.88.0.102, ports: [5443, 8082, 9002],")]).unwrap();
+        prepare("dce-5", &[special_path, ("vip: 10.88.0.102,", "vip: 10.88.0.102, ports: [5443, 8082, 9002],")])
+            .unwrap();
     let (primary, mut standby) = (yaml(&handover, "clusterConfig.yaml"), yaml(&handover, "clusterConfig-standby.yaml"));
     let node = |n: u8| json!({ "nodeName": format!("node{n}"), "ip": format!("10.88.0.1{n}"), "ansibleUser": "root", "ansibleSSHPort": "22" });
     let expected = json!({
@@ -359,8 +360,9 @@ fn dces_two_files_mirror_each_other() {
         "binaries": { "type": "builtin" }, "kubeanConfig": "etcd_deployment_type: kubeadm",
     });
     assert_eq!((&primary["apiVersion"], &primary["spec"]), (&json!("provision.daocloud.io/v1alpha3"), &expected));
-    let mut swap =
-        |pointer: &str, value: &str| standby.pointer_mut(pointer).map(|was| std::mem::replace(was, json!(value)));
+    let mut swap = |pointer: &str, value: &str| {
+        standby.pointer_mut(pointer).map(|previous| std::mem::replace(previous, json!(value)))
+    };
     assert_eq!(swap("/spec/bootstrapNode", "bootstrap.example.com"), Some(json!("10.88.0.11")));
     assert_eq!(
         swap("/spec/imagesAndCharts/additionalSSLSubjectAltName", "10.88.0.14"),
@@ -371,7 +373,7 @@ fn dces_two_files_mirror_each_other() {
 }
 
 #[test]
-fn dce_by_dns_alone_or_with_something_missing() {
+fn dce_accepts_one_bootstrap_host_with_dns_and_refuses_invalid_layouts() {
     let dns = ("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: seed.example.com }");
     let alone = [dns, ("compute, bootstrap", "compute"), ("    - { name: insight", "    # { name: insight")];
     let handover = prepare("dce-5", &alone).unwrap();
@@ -407,7 +409,7 @@ fn pod_and_service_ranges_avoid_the_host_networks() {
 }
 
 #[test]
-fn rainbond_is_given_the_export_that_was_checked() {
+fn rainbond_gets_the_external_nfs_export_with_its_mount_options() {
     let export = ("nas.example.com }", "nas.example.com, export: /rbd, version: 4.1, options: [noresvport] }");
     let output = commands(&prepare("rainbond-5.17-external", &[export]).unwrap());
     assert!(output.contains("nfs.path=/rbd --set 'nfs.mountOptions={vers=4.1,noatime,noresvport}'"), "{output}");
@@ -445,7 +447,7 @@ fn rainbond_is_given_the_account_of_its_registry() {
 }
 
 #[test]
-fn grctl_mounts_nothing_over_what_quorate_has_mounted() {
+fn grctl_does_not_mount_over_the_shared_storage() {
     let output = commands(&prepare("rainbond-5.1-shared", &[]).unwrap());
     assert!(output.contains("--storage-args 'quorate-mount /grdata none noauto 0 0'"), "{output}");
     let some = ("{ replicas: 2 }", "{ replicas: 2 }\n    mounts: [{ path: /grdata, roles: [control] }]");
@@ -456,7 +458,7 @@ fn grctl_mounts_nothing_over_what_quorate_has_mounted() {
 }
 
 #[test]
-fn virtual_hosts_are_prepared_before_ocboot_runs() {
+fn virtual_machines_are_prepared_before_ocboot_runs() {
     let steps: Vec<_> = prepare("cloudpods-3", &[]).unwrap().steps.into_iter().map(|step| step.code).collect();
     assert!(steps.join(" ").contains("handover-cloudpods-virtual handover-cloudpods "), "CP-8: {steps:?}");
 }
@@ -464,7 +466,7 @@ fn virtual_hosts_are_prepared_before_ocboot_runs() {
 /// Compares Quorate's resources with the paths that installers write, clear or need empty, and the addresses that they
 /// hold.
 #[test]
-fn no_example_has_a_path_a_unit_or_an_address_of_its_platform() {
+fn no_example_has_a_path_unit_or_vip_conflict_with_its_platform() {
     const KUBERNETES: [&str; 12] = [
         "/etc/kubernetes",
         "/var/lib/etcd",

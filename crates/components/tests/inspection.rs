@@ -18,11 +18,11 @@ const DCE: &str = include_str!("../../../examples/dce-5.yaml");
 /// `!`, and HTTP answers with their status.
 type MockAnswers<'w> = [(&'w str, &'w str, &'w str)];
 
-fn answer(world: &MockAnswers<'_>, host: &HostName, query: &FactQuery) -> Fact {
-    let fits = |(on, part, _): &&(&str, &str, &str)| ["*", host.as_str()].contains(on) && query.key().contains(part);
-    let found = world.iter().find(fits).map(|(.., answer)| (*answer).to_owned());
+fn answer(mocks: &MockAnswers<'_>, host: &HostName, query: &FactQuery) -> Fact {
+    let matches = |(on, part, _): &&(&str, &str, &str)| ["*", host.as_str()].contains(on) && query.key().contains(part);
+    let found = mocks.iter().find(matches).map(|(.., answer)| (*answer).to_owned());
     let output = found.clone().ok_or_else(|| "refused".to_owned()).and_then(|text| match text.strip_prefix('!') {
-        Some(words) => Err(words.to_owned()),
+        Some(error) => Err(error.to_owned()),
         None => Ok(text),
     });
     match query {
@@ -34,8 +34,8 @@ fn answer(world: &MockAnswers<'_>, host: &HostName, query: &FactQuery) -> Fact {
     }
 }
 
-/// Each check with its numbers, and below it the notes.
-fn inspect(file: &str, world: &MockAnswers<'_>) -> Vec<String> {
+/// One line per check with its healthy and total counts, followed by its notes.
+fn inspect(file: &str, mocks: &MockAnswers<'_>) -> Vec<String> {
     let cluster = &model::parse(file).unwrap();
     let mut facts: BTreeMap<HostName, Facts> = BTreeMap::new();
     for round in 0..2 {
@@ -44,7 +44,7 @@ fn inspect(file: &str, world: &MockAnswers<'_>) -> Vec<String> {
             let view = ClusterFacts { cluster, facts: &before, recover_with: None };
             let queries =
                 if round == 0 { inspection::discovery_queries(cluster, host) } else { inspection::queries(view, host) };
-            let answers = queries.iter().map(|query| (query.key(), answer(world, &host.name, query)));
+            let answers = queries.iter().map(|query| (query.key(), answer(mocks, &host.name, query)));
             facts.entry(host.name.clone()).or_default().answers.extend(answers);
         }
     }
@@ -79,12 +79,12 @@ fn an_uninstalled_platform_has_no_checks() {
 }
 
 #[test]
-fn nodes_pages_and_kubelets_of_cloudpods() {
-    let (well, ill) = (nodes(&["True"; 3]), nodes(&["True", "Unknown"]));
+fn cloudpods_nodes_http_endpoints_and_kubelet_addresses_are_checked() {
+    let (healthy, unhealthy) = (nodes(&["True"; 3]), nodes(&["True", "Unknown"]));
     let installed = [
         ("*", "exists:/etc/kubernetes/", ""),
         ("*", "exists:/usr/bin/kubectl", ""),
-        ("*", "get --raw", &*well),
+        ("*", "get --raw", &*healthy),
         ("*", "sed", "https://10.88.0.100:6443\n"),
         ("*", "page:https://10.88.0.100/api/v1/auth/regions", r#"200 {"regions":["region0"]}"#),
     ];
@@ -96,7 +96,7 @@ fn nodes_pages_and_kubelets_of_cloudpods() {
     assert_eq!(all_fail("!Forbidden")[..2], ["api 0/3", "node1 platform-program-fails program=kubectl said=Forbidden"]);
     let wrong = [
         ("node1", "get --raw", "!"),
-        ("*", "get --raw", &*ill),
+        ("*", "get --raw", &*unhealthy),
         ("node3", "file:/etc/hosts", "10.88.0.12 x # api\n10.88.0.11 api\n"),
         ("node3", "sed", "https://api:6443\n"),
         ("*", "sed", "https://10.88.0.12:6443\n"),
@@ -126,14 +126,14 @@ fn grctl_output_and_etcd_endpoint_lists_are_checked() {
              | rbd-api | {api} |\n+--+\n| Uid | IP | HostName | NodeRole | Status |\n| 9-a | 10.88.0.12 | m2 | manage | \x1b[0;32;32m {status} \x1b[0m |\n"
         )
     };
-    let (well, ill) =
+    let (healthy, unhealthy) =
         (tables("\x1b[0;32;32m3/3 \x1b[0m |", "running"), tables(" 2/3 | m2:refused/", "running(unhealth)"));
     let all = "http://10.88.0.11:2379,http://10.88.0.12:2379,http://10.88.0.13:2379";
     let node = format!("# --etcd=old\nNODE_OPTS=\"--etcd-timeout=3 --etcd=\"{all}\" --hostIP=10.88.0.11\"\n");
     let installed = [
         ("*", "exists:/opt/rainbond/", ""),
         ("*", "exists:/usr/local/bin/grctl", ""),
-        ("*", "grctl cluster", &*well),
+        ("*", "grctl cluster", &*healthy),
         ("manage1", "start-node.sh", &*node),
         ("manage1", "10-calico.conf", "{ \"etcd_endpoints\": \"http://127.0.0.1:2379\" }"),
         ("manage1", "file:/etc/hosts", "10.88.0.100 goodrain.me\n"),
@@ -141,7 +141,7 @@ fn grctl_output_and_etcd_endpoint_lists_are_checked() {
     assert_eq!(inspect(RAINBOND, &installed), ["api 0/0", "grctl 3/3", "addresses 3/3"]);
     let wrong = [
         ("manage1", "grctl cluster", "The current cluster api server is not working properly."),
-        ("*", "grctl cluster", &*ill),
+        ("*", "grctl cluster", &*unhealthy),
         ("manage2", "start-etcd-proxy.sh", "grpc-proxy start \\\n--endpoints=http://10.88.0.11:2379 \\\n"),
         (
             "manage2",
@@ -168,9 +168,9 @@ fn each_server_of_rancher_is_pinged() {
 }
 
 #[test]
-fn both_bootstrap_hosts_serve_and_dns_leads_to_the_first() {
+fn dce_bootstrap_services_and_name_resolution_are_checked() {
     let file = DCE.replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: seed.example.com }");
-    let world = [
+    let mocks = [
         ("*", "page:http://10.88.0.11:8081/", "503"),
         ("*", "/v2/", "401"),
         ("*", "page:http:", "200"),
@@ -179,24 +179,24 @@ fn both_bootstrap_hosts_serve_and_dns_leads_to_the_first() {
         ("node3", "file:/etc/hosts", "10.88.0.14 SEED.example.com\n"),
         ("*", "getent", "10.88.0.14 STREAM seed.example.com\n"),
     ];
-    let about = "address=10.88.0.14 name=seed.example.com";
+    let args = "address=10.88.0.14 name=seed.example.com";
     let expected = [
         "sources 8/9",
         "node1 platform-page-status status=503 url=http://10.88.0.11:8081/health",
         "name 1/4",
-        &format!("node1 platform-name-standby {about}"),
-        &format!("node2 platform-name-unknown {about}"),
-        &format!("node3 platform-name-pinned {about}"),
+        &format!("node1 platform-name-standby {args}"),
+        &format!("node2 platform-name-unknown {args}"),
+        &format!("node3 platform-name-pinned {args}"),
     ];
-    assert_eq!(inspect(&file, &world), expected);
-    let unserved = [&[("*", "page:https://seed.example.com", "500")], &world[..]].concat();
+    assert_eq!(inspect(&file, &mocks), expected);
+    let unserved = [&[("*", "page:https://seed.example.com", "500")], &mocks[..]].concat();
     assert_eq!(inspect(&file, &unserved)[..2], ["sources 7/9", "platform-sources-down"]);
-    let unknown = [&[("*", "page:https://seed.example.com", "404")], &world[..]].concat();
+    let unknown = [&[("*", "page:https://seed.example.com", "404")], &mocks[..]].concat();
     assert!(!inspect(&file, &unknown).contains(&"platform-sources-down".to_owned()));
 }
 
 #[test]
-fn coredns_has_no_address_of_its_own_for_the_bootstrap_name() {
+fn a_static_coredns_entry_for_the_bootstrap_name_is_reported() {
     let by_dns = |file: &str| {
         file.replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: seed.example.com }")
     };
@@ -214,30 +214,30 @@ fn coredns_has_no_address_of_its_own_for_the_bootstrap_name() {
     ];
     for (corefile, expected) in cases {
         let settings = json!({ "data": { "Corefile": corefile } }).to_string();
-        let world = [
+        let mocks = [
             ("*", "configmaps/coredns", settings.as_str()),
             ("*", "exists:/etc/kubernetes", ""),
             ("*", "exists:/usr/bin", ""),
         ];
-        assert_eq!(inspect(&own, &world), expected, "{corefile}");
-        let of_dce = inspect(&by_dns(DCE), &world);
-        assert!(expected.iter().all(|line| of_dce.iter().any(|seen| seen == line)), "{of_dce:?}");
+        assert_eq!(inspect(&own, &mocks), expected, "{corefile}");
+        let dce_output = inspect(&by_dns(DCE), &mocks);
+        assert!(expected.iter().all(|line| dce_output.iter().any(|seen| seen == line)), "{dce_output:?}");
     }
 }
 
 #[test]
-fn only_the_addresses_of_this_clusters_region_change() {
+fn the_suggested_region_update_changes_only_this_clusters_addresses() {
     let cluster: Cluster = model::parse(RAINBOND).unwrap();
     let rows = [
         ["it's? \\", "https://region.goodrain.me:8443", "ws://10.88.0.11:6060", "10.88.0.11"],
         ["other", "https://10.88.0.111:8443", "ws://10.99.0.11:6060", ""],
     ];
     let listed = Rows { rows: rows.map(|row| row.map(str::to_owned).into()).into(), changed: 0 };
-    let typed: Vec<_> =
+    let statements: Vec<_> =
         region::single_host_regions(&cluster, &listed).iter().map(|tied| tied.note("").args["lines"].clone()).collect();
     let expected = "UPDATE console.region_info SET wsurl = 'ws://10.88.0.100:6060', tcpdomain = '10.88.0.100' \
                     WHERE region_name = 'it''s? \\\\' AND wsurl = 'ws://10.88.0.11:6060' AND tcpdomain = '10.88.0.11';";
-    assert_eq!(typed, [expected]);
+    assert_eq!(statements, [expected]);
     let check = region::check(&cluster, &"manage1".into(), Ok(&listed)).unwrap();
     assert_eq!((check.healthy, check.total), (1, 2));
 }

@@ -1,4 +1,4 @@
-//! Virtual IPs on a service network: what the hosts are configured with, and what is refused.
+//! Host configuration and refusals for virtual IPs on a service network.
 
 use crate::common::facts;
 use components::{ClusterFacts, HostFacts, Start};
@@ -23,7 +23,7 @@ fn file(cluster: &Cluster, wanted: &str) -> String {
 }
 
 #[test]
-fn each_virtual_ip_and_its_advertisements_use_the_interface_of_its_network() {
+fn each_vip_and_its_vrrp_traffic_use_the_interface_of_its_network() {
     let mixed = cluster(&[("replication:", "galera:"), ("10.88.1.101", "10.88.0.101")]);
     let settings = file(&mixed, "keepalived.conf");
     let instances: Vec<_> = settings.split("\nvrrp_instance ").skip(1).collect();
@@ -70,7 +70,7 @@ fn a_host_without_its_service_address_is_refused() {
 }
 
 #[test]
-fn directors_can_check_a_gateway_on_the_service_network_if_endpoints_share_a_port() {
+fn gateways_bind_a_shared_lvs_port_once_on_each_network() {
     let director =
         "    - { name: lb1, address: 10.88.0.21, serviceAddresses: [10.88.1.21], roles: [balancer] }\n  endpoints:\n";
     let shop = "- { name: shop, vip: 10.88.1.102, ports: [80], through: lvs }\n    - { name: database, vip";

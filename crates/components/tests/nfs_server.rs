@@ -67,7 +67,7 @@ fn the_firewall_opens_the_port_only_to_cluster_hosts() {
 }
 
 #[test]
-fn clients_mount_the_server_and_its_own_host_unmounts_first() {
+fn only_the_mount_on_the_server_host_is_ordered_after_the_nfs_unit() {
     let cluster = cluster(&[]);
     for (host, is_ordered) in [("b", true), ("c", false)] {
         let resources = desired(components::MOUNT, &cluster, host);
@@ -77,7 +77,7 @@ fn clients_mount_the_server_and_its_own_host_unmounts_first() {
 }
 
 #[test]
-fn the_server_comes_from_an_image_only_if_that_has_it() {
+fn the_nfs_server_runs_from_the_engine_image_only_if_it_is_included() {
     let cluster = cluster(&[]);
     let at = HostFacts { cluster: &cluster, host: &cluster.hosts[1], facts: &Facts::default() };
     let with = Image { packages: [("nfs-ganesha-vfs".to_owned(), Packaged::default())].into(), ..Image::default() };
@@ -125,14 +125,14 @@ fn an_empty_export_is_created_only_for_a_cluster_without_shared_files() {
 }
 
 #[test]
-fn changes_that_leave_the_files_behind_are_refused() {
+fn changes_that_abandon_the_nfs_data_are_refused() {
     let cases: [(&[(&str, &str)], bool); 6] = [
         (&[("nfs: {}", "nfs: { directory: /data }")], true),
         (&[("nfs: {}", "external: { address: nas, export: / }"), ("[storage]", "[compute]")], true),
         (&[("nfs: {}", "glusterfs: {}"), ("[compute]", "[compute, storage]")], true),
         (&[("[compute]", "[compute, storage]"), ("[storage]", "[compute]")], true),
         (&[("nfs: {}", "nfs: { systemDisk: true }"), ("/shared", "/files")], false),
-        // A replacement, which the guard and the successor's start decide on.
+        // A host replacement is checked later, by the guard and when the successor starts.
         (&[("b, address: 10.88.0.12", "d, address: 10.88.0.14")], false),
     ];
     for (changes, is_refused) in cases {

@@ -36,7 +36,7 @@ fn resources(cluster: &Cluster) -> Vec<(&'static str, Resource)> {
 }
 
 #[test]
-fn a_database_on_one_host_has_a_name_and_no_balancer() {
+fn a_single_host_database_has_a_hosts_entry_and_no_balancer() {
     let cluster = parse(&CLOUDPODS_4.replace(" by: platform,", ""));
     assert_eq!(hosts(&cluster, "mariadb"), "node4");
     assert_eq!(hosts(&cluster, "balancer"), "", "clients connect directly");
@@ -67,14 +67,14 @@ fn components_of_other_installers_are_never_deployed() {
 }
 
 #[test]
-fn kubernetes_without_a_version_is_only_calculated() {
+fn kubernetes_without_a_version_is_not_deployable() {
     let cluster = parse(&CLOUDPODS_4.replace("cloudpods, version: 3.11.9", "kubernetes").replace(" by: platform,", ""));
     let later: Vec<_> = components::undeployable(&cluster).iter().map(|(c, hosts)| (c.id(), hosts.len())).collect();
     assert_eq!(later, [("platform", 3), ("compute", 3)]);
 }
 
 #[test]
-fn the_primary_holds_the_address_of_a_replicated_database_itself() {
+fn a_replicated_database_needs_no_keepalived_or_balancer_by_default() {
     let cluster = parse(&CLOUDPODS_5.replace(" by: platform,", ""));
     assert_eq!(hosts(&cluster, "replication"), "db1 db2");
     assert_eq!(hosts(&cluster, "vip"), "node1 node2 node3");
@@ -117,7 +117,7 @@ fn capabilities_include_their_transitive_dependencies() {
 }
 
 #[test]
-fn every_leaf_names_a_component_on_its_host() {
+fn every_rule_leaf_refers_to_a_component_on_its_host() {
     for text in [CLOUDPODS_4, CLOUDPODS_5, BALANCED, RANCHER, RAINBOND] {
         let cluster = parse(text);
         for (capability, rule) in components::capabilities(&cluster) {
@@ -132,7 +132,7 @@ fn every_leaf_names_a_component_on_its_host() {
 
 /// A misspelt identifier would silently impose no order.
 #[test]
-fn components_come_after_components_that_exist() {
+fn ordering_constraints_refer_to_existing_components() {
     for component in components::all() {
         let Order { before, before_everywhere, after, after_everywhere, after_configuring, after_replacing, .. } =
             component.descriptor().order;

@@ -43,7 +43,7 @@ fn the_agent_can_read_every_certificate_of_every_example() {
 }
 
 #[test]
-fn every_candidate_for_a_virtual_ip_exports_whether_it_holds_it() {
+fn the_agent_of_every_vip_candidate_probes_whether_it_holds_the_vip() {
     let examples = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap().flatten();
     for text in examples.filter_map(|entry| std::fs::read_to_string(entry.path()).ok()) {
         let cluster = model::parse(&text).unwrap();
@@ -82,10 +82,10 @@ fn line(resource: &Resource) -> String {
         Resource::Sysctl { value, .. } => format!(" = {value}"),
         _ => String::new(),
     };
-    let touch = |t: &UnitTrigger| format!(" {:?} {}", t.effect, t.unit).to_lowercase();
-    let touches: String = resource.triggers().iter().map(touch).collect();
-    let arrow = if touches.is_empty() { "" } else { " ->" };
-    format!("{}{attributes}{arrow}{touches}", resource.key())
+    let describe_trigger = |t: &UnitTrigger| format!(" {:?} {}", t.effect, t.unit).to_lowercase();
+    let triggers: String = resource.triggers().iter().map(describe_trigger).collect();
+    let arrow = if triggers.is_empty() { "" } else { " ->" };
+    format!("{}{attributes}{arrow}{triggers}", resource.key())
 }
 
 /// Compares everything with `tests/snapshots/<directory>`, and fails on stale snapshots.
@@ -124,7 +124,7 @@ fn snapshots_of(cluster: &Cluster, directory: &str, wanted: fn(&str) -> bool) {
             names.insert(format!("{name}.snap"));
         }
     });
-    let there: BTreeSet<_> = Path::new(env!("CARGO_MANIFEST_DIR"))
+    let on_disk: BTreeSet<_> = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("tests/snapshots")
         .join(directory)
         .read_dir()
@@ -132,26 +132,26 @@ fn snapshots_of(cluster: &Cluster, directory: &str, wanted: fn(&str) -> bool) {
         .map(|e| e.unwrap().file_name().into_string().unwrap())
         .filter(|name| name.ends_with(".snap"))
         .collect();
-    assert_eq!(there, names, "snapshots without a rendered file: delete them");
+    assert_eq!(on_disk, names, "snapshots without a rendered file: delete them");
 }
 
 #[test]
-fn a_single_host() {
+fn single_host_files_match_the_snapshots() {
     snapshots(&cluster(Preset::Single), "single");
 }
 
 #[test]
-fn three_hosts() {
+fn three_node_files_match_the_snapshots() {
     snapshots(&cluster(Preset::ThreeNode), "three-node");
 }
 
 #[test]
-fn five_hosts() {
+fn five_node_files_match_the_snapshots() {
     snapshots(&cluster(Preset::FiveNode), "five-node");
 }
 
 #[test]
-fn a_bootstrap_pair_behind_a_dns_name() {
+fn dns_bootstrap_pair_files_match_the_snapshots() {
     let text = include_str!("../../../examples/offline.yaml")
         .replace(
             "vip: 10.88.0.102, names: [bootstrap.example.com]",
@@ -162,14 +162,14 @@ fn a_bootstrap_pair_behind_a_dns_name() {
 }
 
 #[test]
-fn a_bootstrap_host_that_takes_uploads() {
+fn files_of_a_bootstrap_host_with_uploads_match_the_snapshots() {
     let text = include_str!("../../../examples/offline.yaml").replace("# uploads:", "uploads:");
     let alone = text.replacen("[control, bootstrap]", "[control]", 1);
     snapshots_of(&model::parse(&alone).unwrap(), "uploads", |component| component == "bootstrap");
 }
 
 #[test]
-fn only_the_witness_of_a_pair_with_uploads_polls_it_and_may_write_its_record() {
+fn only_a_bootstrap_pair_with_uploads_gets_a_witness_and_its_state_directory() {
     let example = include_str!("../../../examples/offline.yaml");
     let uploads = example.replace("# uploads:", "uploads:");
     let alone = uploads.replacen("[control, bootstrap]", "[control]", 1);
@@ -189,7 +189,7 @@ fn only_the_witness_of_a_pair_with_uploads_polls_it_and_may_write_its_record() {
 }
 
 #[test]
-fn kubernetes() {
+fn kubernetes_files_match_the_snapshots() {
     let text = include_str!("../../../examples/kubernetes.yaml");
     let alone: Vec<_> =
         text.lines().filter(|line| !["node2", "node3", "node5"].iter().any(|host| line.contains(host))).collect();
@@ -199,13 +199,13 @@ fn kubernetes() {
 }
 
 #[test]
-fn a_replicated_database() {
+fn replication_files_match_the_snapshots() {
     let text = include_str!("../../../examples/replication.yaml");
     snapshots(&model::parse(text).unwrap(), "replication");
 }
 
 #[test]
-fn a_replicated_database_behind_balancers() {
+fn balanced_replication_files_match_the_snapshots() {
     let text = include_str!("../../../examples/replication-balanced.yaml");
     snapshots(&model::parse(text).unwrap(), "replication-balanced");
 }
@@ -225,49 +225,51 @@ fn the_primary_holds_its_vip_and_only_reads_use_the_balancer() {
     assert!(haproxy.contains("bind 10.88.0.102:3308") && !haproxy.contains("10.88.0.101"), "{haproxy}");
     let keepalived = file("keepalived.conf").unwrap();
     assert!(keepalived.contains("10.88.0.102/32") && !keepalived.contains("10.88.0.101"), "{keepalived}");
-    assert!(file("agent.json").unwrap().contains("\"address\": \"10.88.0.101\""), "the agent's still");
+    assert!(file("agent.json").unwrap().contains("\"address\": \"10.88.0.101\""), "the agent still holds the VIP");
 }
 
 #[test]
-fn dce_with_time_servers() {
+fn files_of_dce_with_time_servers_match_the_snapshots() {
     let text = include_str!("../../../examples/dce-5.yaml")
         .replace("time: {}", "time: { servers: [ntp.example.com, 192.0.2.1] }");
     snapshots(&model::parse(&text).unwrap(), "dce");
 }
 
 #[test]
-fn the_console() {
+fn console_files_match_the_snapshots() {
     let text = format!("{}  console: {{}}\n", model::preset(Preset::Single));
     snapshots_of(&model::parse(&text).unwrap(), "console", |id| id == "console");
 }
 
 #[test]
-fn galera_with_an_arbitrator() {
+fn galera_arbitrator_files_match_the_snapshots() {
     let text = include_str!("../../../examples/galera-arbitrator.yaml");
     snapshots(&model::parse(text).unwrap(), "galera-arbitrator");
 }
 
 /// Debian has no MaxScale package, so the suites cannot run it.
 #[test]
-fn maxscale_is_described_in_full() {
+fn maxscale_config_has_all_servers_a_monitor_a_service_and_listeners() {
     let text = include_str!("../../../examples/rancher-1.6.yaml");
     let pair =
         text.replacen("host: db1, through: maxscale", "vip: 10.88.0.101, candidates: [db1, db2], through: maxscale", 1);
-    for (text, host, listens) in [(text, 6, &["10.88.0.41"][..]), (&pair, 7, &["10.88.0.101", "10.88.0.42"])] {
+    for (text, host, expected_addresses) in [(text, 6, &["10.88.0.41"][..]), (&pair, 7, &["10.88.0.101", "10.88.0.42"])]
+    {
         let cluster = model::parse(text).unwrap();
         let found = desired(&cluster, &cluster.hosts[host]);
-        let of = |path: &str| found.iter().filter_map(|(_, r)| content(r)).find(|(p, _)| p.ends_with(path)).unwrap().1;
-        let sections = sections(of("maxscale.cnf"));
+        let file =
+            |path: &str| found.iter().filter_map(|(_, r)| content(r)).find(|(p, _)| p.ends_with(path)).unwrap().1;
+        let sections = sections(file("maxscale.cnf"));
         let of_type =
             |kind: &str| sections.values().filter(|s| s.get("type").is_some_and(|t| *t == kind)).collect::<Vec<_>>();
         assert_eq!(sections["maxscale"]["admin_host"], "127.0.0.1", "its administration is for this host alone");
-        for (place, name) in ["db1", "db2", "db3"].into_iter().enumerate() {
+        for (position, name) in ["db1", "db2", "db3"].into_iter().enumerate() {
             let server = &sections[&*format!("member-{name}")];
             assert_eq!(
                 (server["type"], server["address"], server["port"]),
-                ("server", &*format!("10.88.0.4{}", place + 1), "3306")
+                ("server", &*format!("10.88.0.4{}", position + 1), "3306")
             );
-            assert_eq!(server["priority"], (place + 2).to_string(), "the elected writer gets 1");
+            assert_eq!(server["priority"], (position + 2).to_string(), "the elected writer gets 1");
         }
         let [monitor] = of_type("monitor")[..] else { panic!("one monitor") };
         let [service] = of_type("service")[..] else { panic!("one service") };
@@ -278,11 +280,11 @@ fn maxscale_is_described_in_full() {
         }
         let listeners = of_type("listener");
         let addresses: Vec<_> = listeners.iter().map(|listener| listener["address"]).collect();
-        assert_eq!(addresses, listens, "other hosts probe a standby at its own address");
+        assert_eq!(addresses, expected_addresses, "other hosts probe a standby at its own address");
         for listener in listeners {
             assert_eq!(listener["port"], "4105");
             assert_eq!(sections[listener["service"]]["type"], "service");
-            assert_eq!(of(listener["connection_init_sql_file"]), "SET SESSION wsrep_sync_wait = 1\n");
+            assert_eq!(file(listener["connection_init_sql_file"]), "SET SESSION wsrep_sync_wait = 1\n");
         }
         assert!(service["max_sescmd_history"].parse::<u32>().unwrap() > 517, "Rancher caches 517 prepared statements");
         assert_eq!(sections["maxscale"]["syslog"], "true", "its errors are in the journal");
@@ -290,8 +292,8 @@ fn maxscale_is_described_in_full() {
             (monitor["available_when_donor"], sections["maxscale"]["load_persisted_configs"]),
             ("true", "false")
         );
-        assert!(of("maxscale.service.d/quorate.conf").contains("Restart=always"));
-        let agent: serde_json::Value = serde_json::from_str(of("agent.json")).unwrap();
+        assert!(file("maxscale.service.d/quorate.conf").contains("Restart=always"));
+        let agent: serde_json::Value = serde_json::from_str(file("agent.json")).unwrap();
         let checks = agent["balancer"].as_array().unwrap().iter().map(|probe| probe["name"].as_str().unwrap());
         assert_eq!(Vec::from_iter(checks), ["alive", "routes"], "a virtual IP leaves a host where it does not work");
         let member = serde_json::json!({ "server": "member-db2", "agent": "10.88.0.42:9346", "priority": 3 });
@@ -319,7 +321,7 @@ fn sections(text: &str) -> BTreeMap<&str, BTreeMap<&str, &str>> {
 }
 
 #[test]
-fn galera_behind_maxscale() {
+fn maxscale_config_matches_the_snapshot() {
     let text = include_str!("../../../examples/rancher-1.6.yaml");
     let cluster = model::parse(text).unwrap();
     let content = desired(&cluster, &cluster.hosts[6])
@@ -330,7 +332,7 @@ fn galera_behind_maxscale() {
 
 /// The files of services, gateways and directors that the other examples lack.
 #[test]
-fn services_gateways_and_directors() {
+fn service_gateway_and_lvs_files_match_the_snapshots() {
     let (services, rancher) =
         (include_str!("../../../examples/services.yaml"), include_str!("../../../examples/rancher-1.6.yaml"));
     for (name, text, host, components) in [
@@ -368,7 +370,7 @@ fn the_balancer_export_lists_every_port_and_gateway() {
 }
 
 #[test]
-fn bricks_and_mounts() {
+fn brick_and_mount_files_match_the_snapshots() {
     let text = include_str!("../../../examples/rainbond-5.1-shared.yaml");
     let plain = text.replace("{ replicas: 2 }", "{ arbiters: [], tls: false }");
     for (name, text, host, component) in

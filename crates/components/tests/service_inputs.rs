@@ -50,7 +50,7 @@ fn facts_with_files(names: &[&str]) -> Facts {
 }
 
 #[test]
-fn the_private_files_of_a_host_are_known_without_the_local_source() {
+fn private_uploads_are_listed_from_the_host_index_without_the_local_source() {
     for (private, names, expected) in [
         (true, &["/", "a", "keys/", "keys/b"][..], &["/opt/a", "/opt/keys/b"][..]),
         (true, &[""][..], &["/opt"][..]),
@@ -64,7 +64,7 @@ fn the_private_files_of_a_host_are_known_without_the_local_source() {
 }
 
 #[test]
-fn a_host_gets_the_local_version_or_keeps_its_own() {
+fn uploads_come_from_the_local_source_or_else_from_the_deployed_files() {
     const SOURCE: &str = "/opt: { source: dist }";
     let show = |resource| {
         let Resource::Upload(Upload { path, entry, touches }) = resource else { return None };
@@ -98,7 +98,7 @@ fn a_host_gets_the_local_version_or_keeps_its_own() {
 }
 
 #[test]
-fn conflicting_paths_are_found() {
+fn conflicting_upload_paths_are_detected() {
     let cluster = cluster_with_uploads("/opt: { source: dist }, /opt/a: inline", &local(&["/", "a"]));
     assert_eq!(components::service_clash(&cluster).unwrap().1.args["what"], "/opt/a");
     assert_eq!(uploads::changed_kind(&facts_with_files(&["/", "a/"]), &cluster.services[0]), Some("/opt/a".into()));
@@ -141,7 +141,7 @@ fn the_health_check_uses_the_protocol_of_the_gateways() {
 }
 
 #[test]
-fn grpc_routes_come_first_and_every_server_of_a_route_has_its_transport() {
+fn grpc_routes_come_first_and_every_backend_has_its_tls_and_h2_options() {
     let routes =
         "{ port: 81, hosts: [a.cn], backendTls: {} }, { port: 82, protocol: grpc, backendTls: { verify: false } }";
     let configuration = content("gateway", &cluster(&format!("publish: [{routes}]")), "haproxy.cfg");

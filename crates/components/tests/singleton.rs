@@ -52,7 +52,7 @@ fn a_singleton_is_refused_if_an_unfenced_server_may_run() {
 }
 
 #[test]
-fn the_export_is_for_the_hosts_that_run_containers() {
+fn export_clients_default_to_the_hosts_that_run_containers() {
     let clients = |cluster: &Cluster| {
         let resources = services().desired(HostFacts { cluster, host: &cluster.hosts[0], facts: &Facts::default() });
         let line = |resource: &Resource| match resource {
@@ -67,7 +67,7 @@ fn the_export_is_for_the_hosts_that_run_containers() {
 }
 
 #[test]
-fn a_storage_class_leads_to_the_export_and_deletes_nothing() {
+fn the_storage_class_uses_the_export_and_retains_volumes() {
     let class = |file: &str| components::storage_class(&model::parse(file).unwrap(), "no: 1");
     let own: Value = serde_saphyr::from_str(&class(FILE).unwrap()).unwrap();
     assert_eq!((&own["metadata"]["name"], &own["reclaimPolicy"]), (&json!("no: 1"), &json!("Retain")));

@@ -19,7 +19,7 @@ pub type CancelUndo = Box<dyn FnOnce() -> Result<(), String>>;
 
 /// Control over test hosts. Errors are messages for the operator.
 pub trait Lab: Send {
-    /// Has another process undo the fault after a delay, in case this one dies.
+    /// Schedules the undo in another process, in case this one dies.
     fn schedule_undo(&self, fault: &LabFault, after: Duration) -> Result<CancelUndo, String>;
     fn inject(&mut self, fault: &LabFault) -> Result<(), String>;
     fn undo(&mut self, fault: &LabFault) -> Result<(), String>;

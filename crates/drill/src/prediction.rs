@@ -20,7 +20,7 @@ pub struct Prediction {
     pub holders: Holders,
     #[serde(default)]
     pub reads: Reads,
-    /// Capabilities with an open outcome that must serve if no degraded member has an active role.
+    /// Capabilities with an undetermined outcome that must serve if no degraded member has an active role.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub serve_if_standby: Vec<Capability>,
 }
@@ -44,11 +44,11 @@ pub enum Expected {
     Open,
 }
 
-/// Address → the hosts that held it.
 pub type Holding = BTreeMap<IpAddr, BTreeSet<HostName>>;
 
 impl Expected {
-    /// Whether it should serve, given the address holders at the time of the fault. `None` if either outcome is valid.
+    /// Whether the capability should serve, given the address holders at the time of the fault. `None` if either
+    /// outcome is valid.
     pub fn serves(&self, holding: &Holding) -> Option<bool> {
         match self {
             Self::Serves => Some(true),
@@ -67,7 +67,7 @@ impl Expected {
 pub enum Holders {
     /// One at a time, and none while the address moves.
     One,
-    /// Two while one cannot hear the other, and for `within_ms` afterwards.
+    /// Two while one receives no VRRP advertisements from the other, and for `within_ms` afterwards.
     TwoUntilHeard { within_ms: u64 },
 }
 
@@ -81,41 +81,46 @@ pub enum Reads {
     MayBeLate,
 }
 
-/// How long a returning host may take to hear its peer. Advertisements are sent five times a second (keepalived.conf);
-/// the rest is headroom for a host that is busy recovering.
+/// How long a returning host may take to detect its peer. Advertisements are sent five times a second
+/// (keepalived.conf); the rest is headroom for a host that is busy recovering.
 const PEER_DETECTION_MS: u64 = 3000;
 
 impl Prediction {
     /// Evaluates the cluster's `rules` for a trial. They are a parameter so that tests can check that wrong rules are
     /// caught.
     pub fn new(cluster: &Cluster, rules: &[(Capability, Rule)], trial: Trial) -> Self {
-        let used = crate::workload::service(cluster).map(|(service, _)| service);
+        let probed_service = crate::workload::service(cluster).map(|(service, _)| service);
         let mounted = crate::workload::storage(cluster);
-        let written = |c: &Capability| *c == Capability::Storage && !mounted.is_empty();
-        let fetched = |c: &Capability| *c == Capability::Artifacts && crate::workload::bootstrap(cluster).is_some();
+        let has_storage_client = |c: &Capability| *c == Capability::Storage && !mounted.is_empty();
+        let has_bootstrap_client =
+            |c: &Capability| *c == Capability::Artifacts && crate::workload::bootstrap(cluster).is_some();
         let workers = crate::workload::workers(cluster);
-        let in_pods = |c: &Capability| *c == Capability::Workloads && !workers.is_empty();
+        let has_pod_client = |c: &Capability| *c == Capability::Workloads && !workers.is_empty();
         let capabilities = rules
             .iter()
             .filter(|(c, _)| {
                 EXERCISED.contains(c)
-                    || written(c)
-                    || fetched(c)
-                    || in_pods(c)
+                    || has_storage_client(c)
+                    || has_bootstrap_client(c)
+                    || has_pod_client(c)
                     || *c == Capability::Platform
                     || (*c == Capability::Control && crate::workload::api(cluster).is_some())
-                    || used.is_some_and(|service| service.capability == *c)
+                    || probed_service.is_some_and(|service| service.capability == *c)
             })
             .map(|(capability, rule)| CapabilityPrediction {
                 capability: *capability,
                 expected: with_services(
                     cluster,
                     *capability,
-                    used,
+                    probed_service,
                     &trial,
                     match expected(cluster, *capability, rule, &trial) {
-                        by_rules if written(capability) => as_reported_by_agents(cluster, &mounted, &trial, by_rules),
-                        by_rules if in_pods(capability) => as_served_by_pods(cluster, &workers, rule, &trial, by_rules),
+                        by_rules if has_storage_client(capability) => {
+                            as_reported_by_agents(cluster, &mounted, &trial, by_rules)
+                        }
+                        by_rules if has_pod_client(capability) => {
+                            as_served_by_pods(cluster, &workers, rule, &trial, by_rules)
+                        }
                         by_rules if *capability == Capability::Platform => {
                             as_served_by_platform(cluster, &trial, by_rules)
                         }
@@ -129,10 +134,10 @@ impl Prediction {
         } else {
             Holders::One
         };
-        let late = trial
+        let may_be_stale = trial
             .resuming_with_stale_state()
             .any(|(host, unit)| components::may_serve_stale_reads(cluster, host, unit));
-        let reads = if late { Reads::MayBeLate } else { Reads::Current };
+        let reads = if may_be_stale { Reads::MayBeLate } else { Reads::Current };
         let prediction = Self { trial, capabilities, holders, reads, serve_if_standby: vec![] };
         if prediction.trial.is_partial() { prediction.of_partial_fault(cluster, rules) } else { prediction }
     }
@@ -142,7 +147,10 @@ impl Prediction {
     fn of_partial_fault(mut self, cluster: &Cluster, rules: &[(Capability, Rule)]) -> Self {
         let lost = Lost::new(cluster, &self.trial.losses);
         for CapabilityPrediction { capability, expected } in &mut self.capabilities {
-            let mut leaves = rules.iter().filter(|(of, _)| of == capability).flat_map(|(_, rule)| rule.leaves());
+            let mut leaves = rules
+                .iter()
+                .filter(|(rule_capability, _)| rule_capability == capability)
+                .flat_map(|(_, rule)| rule.leaves());
             if *expected != Expected::Serves {
                 *expected = Expected::Open;
             } else if self.trial.degrades_member() && leaves.any(|(component, host)| !lost.leaves(component, host)) {
@@ -163,8 +171,8 @@ impl Prediction {
         };
         // A second fault could move a role to the degraded member.
         if matches!((&self.trial.faults[..], &self.trial.losses[..]), ([_], [loss]) if is_standby(loss)) {
-            for promise in self.capabilities.iter_mut().filter(|it| self.serve_if_standby.contains(&it.capability)) {
-                promise.expected = Expected::Serves;
+            for prediction in self.capabilities.iter_mut().filter(|it| self.serve_if_standby.contains(&it.capability)) {
+                prediction.expected = Expected::Serves;
             }
         }
     }
@@ -183,12 +191,12 @@ impl Prediction {
     }
 }
 
-/// Clients measure a capability of services through one service's page. The page is lost with that service's servers.
-/// Whether it also depends on the database or another service is unknown.
+/// A capability that services provide is measured through the health page of one of them. The page is lost with that
+/// service's servers. Whether it also depends on the database or another service is unknown.
 fn with_services(
     cluster: &Cluster,
     capability: Capability,
-    used: Option<&Service>,
+    probed_service: Option<&Service>,
     trial: &Trial,
     by_rules: Expected,
 ) -> Expected {
@@ -196,12 +204,12 @@ fn with_services(
         return by_rules;
     }
     let lost = Lost::new(cluster, &trial.losses);
-    let gone = |service: &Service| {
+    let is_down = |service: &Service| {
         let leaf = components::service_leaf(&service.name);
         service.capability == capability && !service.hosts().iter().any(|host| lost.leaves(&leaf, host))
     };
     match by_rules {
-        _ if used.is_some_and(gone) => Expected::Lost,
+        _ if probed_service.is_some_and(is_down) => Expected::Lost,
         // A host that receives nothing may keep an address on the route to the service.
         Expected::Serves if trial.inbound_blocked().next().is_none() && trial.partition.is_none() => Expected::Serves,
         _ => Expected::Open,
@@ -220,8 +228,8 @@ fn as_reported_by_agents(cluster: &Cluster, mounted: &[&Host], trial: &Trial, by
     }
 }
 
-/// The rule requires a kubelet, but running pods outlive theirs until Kubernetes notices. Only the loss of hosts stops them
-/// for certain. In a large cluster, only some workers have a pod.
+/// The rule requires a kubelet, but pods keep running without one until Kubernetes notices. Only a host failure is
+/// certain to stop them. In a large cluster, only some workers have a pod.
 fn as_served_by_pods(cluster: &Cluster, workers: &[&Host], rule: &Rule, trial: &Trial, by_rules: Expected) -> Expected {
     let hosts: Vec<_> = trial.losses.iter().filter(|loss| !matches!(loss, Loss::Component { .. })).cloned().collect();
     let (lost, lost_hosts) = (Lost::new(cluster, &trial.losses), Lost::new(cluster, &hosts));
@@ -233,21 +241,21 @@ fn as_served_by_pods(cluster: &Cluster, workers: &[&Host], rule: &Rule, trial: &
     }
 }
 
-/// Running pods may serve logins without their dependencies, so the platform is lost for certain only with all workers'
-/// hosts. A part that a login needs and that runs only once may be on any worker.
+/// Running pods may serve logins without their dependencies, so the platform is certain to be lost only if all worker
+/// hosts fail. A single-replica service that logins need may run on any worker.
 fn as_served_by_platform(cluster: &Cluster, trial: &Trial, by_rules: Expected) -> Expected {
     let hosts: Vec<_> = trial.losses.iter().filter(|loss| !matches!(loss, Loss::Component { .. })).cloned().collect();
     let (lost, lost_hosts) = (Lost::new(cluster, &trial.losses), Lost::new(cluster, &hosts));
     let workers = cluster.workers();
-    let is_left = |lost: &Lost<'_>, host: &Host| lost.leaves(components::KUBELET, &host.name);
+    let survives = |lost: &Lost<'_>, host: &Host| lost.leaves(components::KUBELET, &host.name);
     let has_single_parts = components::release::of(cluster)
         .is_some_and(|(it, version)| it.single_parts(cluster).iter().any(|part| it.login_needs(part, Some(version))));
-    let may_lose_part = has_single_parts && !workers.iter().all(|host| is_left(&lost, host));
+    let may_lose_part = has_single_parts && !workers.iter().all(|host| survives(&lost, host));
     // A host that receives nothing may keep the endpoint's address.
-    let may_capture = trial.inbound_blocked().next().is_some();
+    let may_keep_vip = trial.inbound_blocked().next().is_some();
     match by_rules {
-        Expected::Lost if !workers.iter().any(|host| is_left(&lost_hosts, host)) => Expected::Lost,
-        Expected::Serves if !may_lose_part && !may_capture => Expected::Serves,
+        Expected::Lost if !workers.iter().any(|host| survives(&lost_hosts, host)) => Expected::Lost,
+        Expected::Serves if !may_lose_part && !may_keep_vip => Expected::Serves,
         _ => Expected::Open,
     }
 }
@@ -262,10 +270,10 @@ fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Tria
     }
     // A host in neither group reaches both. If either group could form a quorum with it, the previous leader's group
     // continues. If that is the near group, the clients lose the capability.
-    if let Some(cut) = &trial.partition {
-        let near = hosts_except(cluster, &cut.far);
-        let could_lead = rule.contenders().iter().any(|host| cut.near.contains(host));
-        if near.len() > cut.near.len() && could_lead && holds(&Lost::beyond(cluster, &near)) {
+    if let Some(partition) = &trial.partition {
+        let near = hosts_except(cluster, &partition.far);
+        let could_lead = rule.contenders().iter().any(|host| partition.near.contains(host));
+        if near.len() > partition.near.len() && could_lead && holds(&Lost::beyond(cluster, &near)) {
             return Expected::Open;
         }
     }
@@ -279,11 +287,10 @@ fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Tria
         return Expected::Serves;
     }
     // With a second simultaneous fault, the holder before the faults does not predict the holder after them.
-    let more = trial.faults.len() > 1 || trial.partition.is_some();
-    if more { Expected::Open } else { Expected::LostIfHeld(captured) }
+    let has_second_fault = trial.faults.len() > 1 || trial.partition.is_some();
+    if has_second_fault { Expected::Open } else { Expected::LostIfHeld(captured) }
 }
 
-/// All hosts but these.
 fn hosts_except(cluster: &Cluster, hosts: &[HostName]) -> BTreeSet<HostName> {
     cluster.hosts.iter().map(|h| &h.name).filter(|h| !hosts.contains(h)).cloned().collect()
 }

@@ -30,7 +30,7 @@ pub struct Report {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Settings {
-    /// How often each trial runs.
+    /// How many times each trial runs.
     pub rounds: usize,
     /// Milliseconds for which a fault lasts.
     pub hold_ms: u64,
@@ -60,9 +60,9 @@ impl TrialReport {
     /// Whether the capability should have served, given the observed address holders. `Some(None)` if either outcome is
     /// valid, and `None` if there is no prediction for it.
     pub fn expected_to_serve(&self, capability: Capability) -> Option<Option<bool>> {
-        let promise = self.prediction.capabilities.iter().find(|p| p.capability == capability)?;
+        let predicted = self.prediction.capabilities.iter().find(|p| p.capability == capability)?;
         let holding = self.observation.as_ref().map(|o| o.holders.at_fault.clone()).unwrap_or_default();
-        Some(promise.expected.serves(&holding))
+        Some(predicted.expected.serves(&holding))
     }
 }
 
@@ -90,7 +90,7 @@ pub struct NotTested {
 #[serde(rename_all = "camelCase")]
 pub struct Timeline {
     pub ended_ms: f64,
-    /// What the drill did, in order: `inject`, `undo`, `slow` if the clients slowed down, `whole`.
+    /// The drill's actions, in order: `inject`, `undo`, `slow` (the clients slowed down), `whole` (recovered).
     pub marks: Vec<(f64, String)>,
     pub capabilities: Vec<(Capability, Vec<Span>)>,
 }
@@ -132,8 +132,8 @@ impl Report {
         for trial in &self.trials {
             let Some(observation) = &trial.observation else { continue };
             for seen in &observation.capabilities {
-                let promised = trial.expected_to_serve(seen.capability) == Some(Some(true));
-                if promised && seen.observed != crate::verdict::Observed::NotAsked {
+                let must_serve = trial.expected_to_serve(seen.capability) == Some(Some(true));
+                if must_serve && seen.observed != crate::verdict::Observed::NotAsked {
                     found.entry(seen.capability).or_default().push(seen.gap_ms.unwrap_or(0.0));
                 }
             }

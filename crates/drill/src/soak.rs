@@ -34,21 +34,21 @@ pub fn soak(cluster: &Cluster, seed: u64, count: usize, allowed: AllowedMethods)
 /// All single faults, in `--fault` syntax. Filling a disk is excluded, because it needs a dedicated filesystem.
 fn single_faults(cluster: &Cluster) -> Vec<String> {
     let names: Vec<&HostName> = cluster.hosts.iter().map(|h| &h.name).collect();
-    let mut words = Vec::new();
+    let mut faults = Vec::new();
     for name in &names {
-        for whole in ["kill", "pause", "cut"] {
-            words.push(format!("{whole} host {name}"));
+        for host_verb in ["kill", "pause", "cut"] {
+            faults.push(format!("{host_verb} host {name}"));
         }
-        words.push(format!("cut host {name} in"));
-        words.push(format!("cut host {name} out"));
+        faults.push(format!("cut host {name} in"));
+        faults.push(format!("cut host {name} out"));
         let others: Vec<_> = names.iter().filter(|n| *n != name).map(|n| n.as_str()).collect();
         if !others.is_empty() {
-            words.push(format!("cut {name} from {}", others.join(",")));
+            faults.push(format!("cut {name} from {}", others.join(",")));
         }
     }
     for host in &cluster.hosts {
         let links = cluster.service_links(host).into_iter();
-        words.extend(links.map(|link| format!("cut {}/{} {}", components::LINK, link.network.name, host.name)));
+        faults.extend(links.map(|link| format!("cut {}/{} {}", components::LINK, link.network.name, host.name)));
     }
     for component in components::all() {
         for host in component.hosts(cluster) {
@@ -59,11 +59,11 @@ fn single_faults(cluster: &Cluster) -> Vec<String> {
                     Fault::Stop { .. } => "stop",
                     _ => continue,
                 };
-                words.push(format!("{verb} {} {}", component.id(), host.name));
+                faults.push(format!("{verb} {} {}", component.id(), host.name));
             }
         }
     }
-    words
+    faults
 }
 
 #[cfg(test)]

@@ -105,7 +105,7 @@ impl Trial {
     pub fn degrades_member(&self) -> bool {
         let degrades =
             |fault: &Fault| matches!(fault, Fault::Stall { .. } | Fault::ExhaustInodes { .. } | Fault::ReadLock);
-        self.faults.iter().any(|strike| matches!(&strike.how, InjectionMethod::Fault(fault) if degrades(fault)))
+        self.faults.iter().any(|host_fault| matches!(&host_fault.how, InjectionMethod::Fault(fault) if degrades(fault)))
     }
 
     /// Whether any of its losses is partial. These take longer to detect, and need not cause an outage.
@@ -126,7 +126,7 @@ impl Trial {
     /// The hosts, or units on them, that are paused or isolated and later resume with stale state.
     pub fn resuming_with_stale_state(&self) -> impl Iterator<Item = (&HostName, Option<&str>)> {
         let sides = self.partition.iter().flat_map(|p| p.near.iter().chain(&p.far));
-        let struck = self.faults.iter().filter_map(|s| match &s.how {
+        let affected = self.faults.iter().filter_map(|s| match &s.how {
             InjectionMethod::Pause | InjectionMethod::Fault(Fault::Cut(_) | Fault::Impair { .. } | Fault::ReadLock) => {
                 Some((&s.host, None))
             }
@@ -135,19 +135,20 @@ impl Trial {
             }
             _ => None,
         });
-        struck.chain(sides.map(|host| (host, None)))
+        affected.chain(sides.map(|host| (host, None)))
     }
 
     /// Whether a host may keep a virtual IP while it is isolated or paused.
     pub fn may_duplicate_vip(&self) -> bool {
-        let holds = |unit: &str| unit.trim_end_matches(".service") == components::VIP_UNIT.trim_end_matches(".service");
-        let silent = |s: &HostFault| match &s.how {
+        let is_keepalived =
+            |unit: &str| unit.trim_end_matches(".service") == components::VIP_UNIT.trim_end_matches(".service");
+        let may_keep_vip = |s: &HostFault| match &s.how {
             InjectionMethod::Pause
             | InjectionMethod::Fault(Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. }) => true,
-            InjectionMethod::Fault(Fault::Freeze { unit }) => holds(unit),
+            InjectionMethod::Fault(Fault::Freeze { unit }) => is_keepalived(unit),
             _ => false,
         };
-        self.partition.is_some() || self.faults.iter().any(silent)
+        self.partition.is_some() || self.faults.iter().any(may_keep_vip)
     }
 }
 
@@ -229,13 +230,13 @@ pub fn parse(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<T
         }
         Ok(trial.and(part))
     })?;
-    let total = |how: &InjectionMethod| {
+    let takes_host_down = |how: &InjectionMethod| {
         matches!(how, InjectionMethod::Kill | InjectionMethod::Pause | InjectionMethod::Fault(Fault::Reset))
     };
-    for (place, one) in trial.faults.iter().enumerate() {
-        let mut others = trial.faults[..place].iter().filter(|s| s.host == one.host);
-        if others.any(|other| other == one || total(&one.how) || total(&other.how)) {
-            return Err(ParseFaultError::Twice(one.host.to_string()));
+    for (index, fault) in trial.faults.iter().enumerate() {
+        let mut others = trial.faults[..index].iter().filter(|s| s.host == fault.host);
+        if others.any(|other| other == fault || takes_host_down(&fault.how) || takes_host_down(&other.how)) {
+            return Err(ParseFaultError::Twice(fault.host.to_string()));
         }
     }
     Ok(trial)
@@ -288,7 +289,7 @@ fn parse_one(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<T
                 None => Ok(partition_trial(text, &near, &far)),
             }
         }
-        // Other verbs mean components.
+        // The other verbs apply only to components.
         [_, "host", _] => Err(ParseFaultError::Grammar(text.to_owned())),
         [verb, component, name] => {
             let host = host(name)?;
@@ -309,7 +310,7 @@ fn whole_host(name: &str, host: &Host, how: InjectionMethod) -> Trial {
 
 /// A partition. For all other machines, the near hosts are lost.
 fn partition_trial(name: &str, near: &[&Host], far: &[&Host]) -> Trial {
-    let names = |of: &[&Host]| of.iter().map(|h| h.name.clone()).collect();
+    let names = |hosts: &[&Host]| hosts.iter().map(|h| h.name.clone()).collect();
     Trial {
         name: name.to_owned(),
         faults: vec![],
@@ -324,8 +325,8 @@ fn parts(cluster: &Cluster) -> impl Iterator<Item = (String, Vec<&Host>)> {
 }
 
 fn failures(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
-    let here = components::hosts_of(cluster, part).iter().any(|h| h.name == host.name);
-    let Some(component) = components::by_leaf(part).filter(|_| here) else { return vec![] };
+    let runs_on_host = components::hosts_of(cluster, part).iter().any(|h| h.name == host.name);
+    let Some(component) = components::by_leaf(part).filter(|_| runs_on_host) else { return vec![] };
     let modes = component.failure_model().failure_modes(cluster, host, part);
     let partial = modes.clone().into_iter().filter_map(|fault| match fault {
         Fault::Freeze { unit } if component.data_unit().is_some() => Some(Fault::Stall { unit }),
@@ -336,8 +337,8 @@ fn failures(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
 }
 
 fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) -> Result<Trial, ParseFaultError> {
-    let known = failures(cluster, component, host);
-    if known.is_empty() {
+    let supported = failures(cluster, component, host);
+    if supported.is_empty() {
         let running: Vec<_> =
             parts(cluster).map(|(id, _)| id).filter(|id| !failures(cluster, id, host).is_empty()).collect();
         return Err(ParseFaultError::Component {
@@ -346,13 +347,13 @@ fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) 
             running: running.join(", "),
         });
     }
-    let fault = known.into_iter().find(|fault| verb_of(fault) == verb);
-    let wrong = || ParseFaultError::Verb {
+    let fault = supported.into_iter().find(|fault| verb_of(fault) == verb);
+    let unsupported = || ParseFaultError::Verb {
         component: component.to_owned(),
         host: host.name.to_string(),
         verb: verb.to_owned(),
     };
-    fault.map(|fault| Trial::of_fault(component, host, fault)).ok_or_else(wrong)
+    fault.map(|fault| Trial::of_fault(component, host, fault)).ok_or_else(unsupported)
 }
 
 /// The trials of a drill: every single failure, whether it is tolerated or not, and from order 2 every pair of hosts.
@@ -366,8 +367,8 @@ pub fn trials(cluster: &Cluster, order: usize, with_components: bool, allowed: A
         }
     }
     if order >= 2 {
-        for (place, first) in hosts.iter().enumerate() {
-            for second in &hosts[place + 1..] {
+        for (index, first) in hosts.iter().enumerate() {
+            for second in &hosts[index + 1..] {
                 let pair = [(*first).clone(), (*second).clone()];
                 trials.push(Trial::of_hosts(cluster, &pair, allowed));
             }
@@ -376,5 +377,5 @@ pub fn trials(cluster: &Cluster, order: usize, with_components: bool, allowed: A
     trials
 }
 
-/// The capabilities that the workload can exercise.
+/// The capabilities that the workload exercises in every cluster that has them.
 pub const EXERCISED: [Capability; 3] = [Capability::Coordination, Capability::Database, Capability::Ingress];

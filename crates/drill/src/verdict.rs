@@ -55,14 +55,14 @@ pub struct DataObservation {
     pub unread: Vec<String>,
 }
 
-/// Who held the virtual IPs.
+/// The sampled holders of the virtual IPs.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HolderObservation {
     pub samples: u64,
-    /// The longest time for which two hosts held the same address while they could hear each other, in milliseconds.
+    /// The longest time for which two hosts held the same address outside the fault, in milliseconds.
     pub two_ms: u64,
-    /// The same while they could not hear each other.
+    /// The same during the fault, when the hosts may be unable to reach each other.
     pub two_apart_ms: u64,
     /// The holders when the fault was injected.
     pub at_fault: Holding,
@@ -142,12 +142,12 @@ pub fn matches_prediction(serves: Option<bool>, observed: Observed) -> bool {
 pub fn differences(prediction: &Prediction, observation: &Observation) -> Vec<Difference> {
     let mut found = Vec::new();
     for seen in &observation.capabilities {
-        let Some(promise) = prediction.capabilities.iter().find(|p| p.capability == seen.capability) else {
+        let Some(predicted) = prediction.capabilities.iter().find(|p| p.capability == seen.capability) else {
             found.push(Difference::NotPredicted { capability: seen.capability });
             continue;
         };
         let (capability, observed) = (seen.capability, seen.observed);
-        let serves = promise.expected.serves(&observation.holders.at_fault);
+        let serves = predicted.expected.serves(&observation.holders.at_fault);
         // The platform's pods may be rescheduled at any moment of the fault.
         let may_be_unstable = serves.is_none() && (prediction.trial.is_partial() || capability == Capability::Platform);
         if !may_be_unstable && !matches_prediction(serves, observed) {
@@ -155,7 +155,7 @@ pub fn differences(prediction: &Prediction, observation: &Observation) -> Vec<Di
         }
     }
     let data = &observation.data;
-    let late = match prediction.reads {
+    let stale_reads = match prediction.reads {
         Reads::Current => data.back_in_time.len(),
         Reads::MayBeLate => 0,
     };
@@ -163,7 +163,7 @@ pub fn differences(prediction: &Prediction, observation: &Observation) -> Vec<Di
         (data.lost.len(), Difference::LostWrites { count: data.lost.len() }),
         (data.invented.len(), Difference::InventedWrites { count: data.invented.len() }),
         (data.twice.len(), Difference::DoubledWrites { count: data.twice.len() }),
-        (late, Difference::BackInTime { count: late }),
+        (stale_reads, Difference::BackInTime { count: stale_reads }),
         (data.two_writers.len(), Difference::TwoWriters { count: data.two_writers.len() }),
     ];
     found.extend(counted.into_iter().filter(|(count, _)| *count > 0).map(|(_, difference)| difference));

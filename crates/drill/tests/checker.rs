@@ -17,31 +17,31 @@ fn four() -> History {
 
 fn found(history: &History, last: &FinalState) -> (Findings, Vec<Contradiction>) {
     let findings = check(history, Some(last));
-    let faults = findings.faults();
-    (findings, faults)
+    let anomalies = findings.faults();
+    (findings, anomalies)
 }
 
 #[test]
 fn a_consistent_history_has_no_anomalies() {
-    for rest in [&[1, 2, 3, 4][..], &[1, 2, 4]] {
-        let (findings, faults) = found(&four(), &there(&once(SESSION, rest)));
-        assert_eq!((faults, findings.unread.len()), (vec![], 0));
-        let guess = &findings.unknown_writes[0];
-        assert_eq!((guess.written, guess.not_written), (rest.len() - 3, 4 - rest.len()));
+    for stored in [&[1, 2, 3, 4][..], &[1, 2, 4]] {
+        let (findings, anomalies) = found(&four(), &there(&once(SESSION, stored)));
+        assert_eq!((anomalies, findings.unread.len()), (vec![], 0));
+        let unknown_writes = &findings.unknown_writes[0];
+        assert_eq!((unknown_writes.written, unknown_writes.not_written), (stored.len() - 3, 4 - stored.len()));
     }
 }
 
 #[test]
 fn a_missing_acknowledged_write_is_lost() {
-    let (findings, faults) = found(&four(), &there(&once(SESSION, &[1, 4])));
-    assert_eq!(faults, [Contradiction::Lost]);
+    let (findings, anomalies) = found(&four(), &there(&once(SESSION, &[1, 4])));
+    assert_eq!(anomalies, [Contradiction::Lost]);
     let lost = &findings.lost[0];
     assert_eq!((lost.value, lost.acknowledged, lost.by.as_deref()), (value(SESSION, 2), 30, Some("a")));
     assert_eq!(lost.missing_in, [None]);
 }
 
 #[test]
-fn a_write_that_one_copy_lacks_is_lost_there() {
+fn a_write_missing_from_one_replica_is_reported_as_lost_on_that_host() {
     let mut last = there(&once(SESSION, &[1, 2, 4]));
     let copy = |host: &str, sequences: &[u64]| DataCopy {
         capability: Capability::Database,
@@ -49,8 +49,8 @@ fn a_write_that_one_copy_lacks_is_lost_there() {
         values: Ok(once(SESSION, sequences)),
     };
     last.copies.extend([copy("a", &[1, 2, 4]), copy("b", &[1, 2])]);
-    let (findings, faults) = found(&four(), &last);
-    assert_eq!(faults, [Contradiction::Lost]);
+    let (findings, anomalies) = found(&four(), &last);
+    assert_eq!(anomalies, [Contradiction::Lost]);
     assert_eq!((findings.lost.len(), &findings.lost[0].missing_in[..]), (1, &[Some("b".to_owned())][..]));
 }
 
@@ -58,38 +58,38 @@ fn a_write_that_one_copy_lacks_is_lost_there() {
 fn stored_values_that_were_unsent_or_refused_are_reported() {
     let mut history = four();
     history.operations.push(write(SESSION, 5, 80, 81, no()));
-    let (_, faults) = found(&history, &there(&once(SESSION, &[1, 2, 4])));
-    assert_eq!(faults, []);
+    let (_, anomalies) = found(&history, &there(&once(SESSION, &[1, 2, 4])));
+    assert_eq!(anomalies, []);
     for (sequence, refused) in [(5, true), (6, false)] {
-        let (findings, faults) = found(&history, &there(&once(SESSION, &[1, 2, 4, sequence])));
-        assert_eq!(faults, [Contradiction::Unexpected]);
+        let (findings, anomalies) = found(&history, &there(&once(SESSION, &[1, 2, 4, sequence])));
+        assert_eq!(anomalies, [Contradiction::Unexpected]);
         assert_eq!((findings.unexpected[0].value.sequence, findings.unexpected[0].refused), (sequence, refused));
     }
     // A value of etcd's client must not appear in the database.
     history.operations.push(write(PUTTER, 1, 90, 91, unknown()));
-    let (_, faults) = found(&history, &there(&[once(SESSION, &[1, 2, 4]), once(PUTTER, &[1])].concat()));
-    assert_eq!(faults, [Contradiction::Unexpected]);
+    let (_, anomalies) = found(&history, &there(&[once(SESSION, &[1, 2, 4]), once(PUTTER, &[1])].concat()));
+    assert_eq!(anomalies, [Contradiction::Unexpected]);
 }
 
 #[test]
 fn duplicate_values_are_reported() {
     let twice = (value(SESSION, 3), 2);
-    let (findings, faults) = found(&four(), &there(&[once(SESSION, &[1, 2, 4]), vec![twice]].concat()));
-    assert_eq!((faults, findings.repeated[0].times), (vec![Contradiction::Repeated], 2));
+    let (findings, anomalies) = found(&four(), &there(&[once(SESSION, &[1, 2, 4]), vec![twice]].concat()));
+    assert_eq!((anomalies, findings.repeated[0].times), (vec![Contradiction::Repeated], 2));
     // A duplicate that a read saw, but that is absent from the final state.
     let mut history = four();
     history.operations.push(times(100, 110, value(SESSION, 1), 2));
-    let (_, faults) = found(&history, &there(&once(SESSION, &[1, 2, 4])));
-    assert_eq!(faults, [Contradiction::Repeated]);
+    let (_, anomalies) = found(&history, &there(&once(SESSION, &[1, 2, 4])));
+    assert_eq!(anomalies, [Contradiction::Repeated]);
 }
 
 #[test]
 fn a_copy_that_was_not_read_back_is_reported_as_unread() {
-    let (findings, faults) = found(&four(), &FinalState::default());
-    assert_eq!((faults, findings.unread.len()), (vec![], 1));
+    let (findings, anomalies) = found(&four(), &FinalState::default());
+    assert_eq!((anomalies, findings.unread.len()), (vec![], 1));
     let unread = DataCopy { capability: Capability::Database, host: None, values: Err("no login".into()) };
-    let (findings, faults) = found(&four(), &FinalState { copies: vec![unread] });
-    assert_eq!((faults, findings.unread[0].reason.as_str()), (vec![], "no login"));
+    let (findings, anomalies) = found(&four(), &FinalState { copies: vec![unread] });
+    assert_eq!((anomalies, findings.unread[0].reason.as_str()), (vec![], "no login"));
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn a_non_monotonic_read_is_reported_once() {
 }
 
 #[test]
-fn a_read_that_misses_a_lost_write_is_part_of_the_loss() {
+fn a_read_that_misses_a_lost_write_is_not_also_reported_as_stale() {
     let mut history = four();
     history.operations.push(highest(71, 75, &[(SESSION, 2)]));
     assert_eq!(found(&history, &there(&once(SESSION, &[1, 2]))).1, [Contradiction::Lost]);
@@ -142,7 +142,7 @@ fn by(hosts: &str) -> History {
 }
 
 #[test]
-fn two_hosts_that_acknowledge_in_turn_are_two_writers() {
+fn interleaved_acknowledgements_from_two_hosts_are_a_split_brain() {
     let second = ".".repeat(55);
     let cases = [
         ("aaaabbbb".to_owned(), 0),
@@ -191,7 +191,7 @@ fn ms(gap: &Gap) -> (u64, u64, u64, u64, usize) {
 fn a_gap_is_from_the_first_failure_to_the_next_success() {
     assert!(gaps(&[(0, 1, true), (20, 21, true)]).is_empty());
     let gap = gaps(&[(0, 1, true), (20, 21, false), (40, 41, false), (60, 62, true), (80, 81, true)]);
-    // The last failed one was sent at 40, the first one should have been served by 22: usual is 2 ms here.
+    // The usual latency is 1 ms, so the first failed probe should have been served by 21. The last was sent at 40.
     assert_eq!(gap.iter().map(ms).collect::<Vec<_>>(), [(20, 42, 19, 62, 2)]);
     // The length of the timeouts does not affect the gap.
     let gap = gaps(&[(0, 1, true), (20, 1020, false), (40, 1040, false), (60, 61, true)]);
@@ -204,7 +204,7 @@ fn a_gap_is_from_the_first_failure_to_the_next_success() {
 }
 
 #[test]
-fn a_gap_may_have_no_beginning_and_no_end() {
+fn a_gap_may_start_with_the_first_probe_or_last_until_the_history_ends() {
     let gap = gaps(&[(20, 21, false), (40, 41, true)]);
     assert_eq!((ms(&gap[0]), gap[0].end), ((20, 21, 0, 41, 1), Some(41_000)));
     let gap = gaps(&[(0, 1, true), (20, 21, false), (40, 100, false)]);
@@ -249,7 +249,7 @@ fn overlapping_timeouts_count_once_and_refusals_count_each() {
 }
 
 #[test]
-fn an_operation_that_was_not_sent_is_a_lag_and_no_failure() {
+fn an_unsent_operation_counts_as_client_lag_not_as_a_failure() {
     let mut history = of(vec![probe(0, 1, ok("")), probe(20, 20, Outcome::Unsent), probe(90_000, 90_001, ok(""))]);
     history.operations[2].late = 50_000;
     let findings = check(&history, None);
@@ -260,7 +260,7 @@ fn an_operation_that_was_not_sent_is_a_lag_and_no_failure() {
 }
 
 #[test]
-fn spread_has_the_median_and_the_maximum() {
+fn round_stats_have_the_median_and_the_maximum() {
     assert_eq!(Spread::of(&[]), None);
     assert_eq!(Spread::of(&[7]), Some(Spread { p50: 7, max: 7, rounds: 1 }));
     assert_eq!(Spread::of(&[4, 1, 3, 2]), Some(Spread { p50: 2, max: 4, rounds: 4 }));

@@ -65,7 +65,7 @@ fn wait_until(what: &str, condition: impl Fn() -> bool) {
 }
 
 #[test]
-fn a_server_that_is_gone_for_a_while_shows_as_a_gap() {
+fn a_temporary_server_outage_is_measured_as_a_gap() {
     let (stop, mute) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicBool::new(false)));
     let socket = listen("127.0.0.1:0");
     let address = socket.local_addr().unwrap();
@@ -127,6 +127,10 @@ fn invalid_drill_names_are_rejected() {
         assert!(matches!(WorkloadData::new(name, &targets(address)), Err(Error::Name(_))), "{name}");
     }
     assert!(matches!(WorkloadData::new("d", &Targets::default()), Err(Error::NoTargets)));
-    let traces = WorkloadData::new("d", &targets(address)).unwrap();
-    assert!(traces.residue().unwrap().is_empty() && traces.read_back().copies.is_empty() && traces.clean_up().is_ok());
+    let workload_data = WorkloadData::new("d", &targets(address)).unwrap();
+    assert!(
+        workload_data.residue().unwrap().is_empty()
+            && workload_data.read_back().copies.is_empty()
+            && workload_data.clean_up().is_ok()
+    );
 }

@@ -28,12 +28,12 @@ spec:
 
 fn promise(cluster: &model::Cluster, fault: &str) -> Option<Expected> {
     let trial = parse(fault, cluster, AllowedMethods { lab: true, power: true }).unwrap();
-    let promises = Prediction::new(cluster, &components::capabilities(cluster), trial).capabilities;
-    promises.into_iter().find(|it| it.capability == Capability::Platform).map(|it| it.expected)
+    let predictions = Prediction::new(cluster, &components::capabilities(cluster), trial).capabilities;
+    predictions.into_iter().find(|it| it.capability == Capability::Platform).map(|it| it.expected)
 }
 
 #[test]
-fn logins_are_promised_only_where_no_placement_of_pods_can_prevent_them() {
+fn logins_are_predicted_to_work_only_if_pod_placement_is_irrelevant() {
     let cluster = model::parse(RANCHER).unwrap();
     for (fault, expected) in [
         ("stop vip node1", Expected::Serves),
@@ -81,7 +81,7 @@ fn history(operations: &str) -> History {
 #[test]
 fn an_acknowledged_value_must_be_read_back_before_it_is_replaced() {
     use Contradiction::{Lost, Phantom, Stale};
-    for (case, operations, faults, unread) in [
+    for (case, operations, anomalies, unread) in [
         ("each is read back", "r0 w1 r1 w2 r2", &[][..], 0),
         ("lost in the middle", "w1 r1 w2 r1 r1 w3 r3", &[Lost], 0),
         ("lost at the end", "w1 r1 w2 r2 r1", &[Lost], 0),
@@ -93,6 +93,6 @@ fn an_acknowledged_value_must_be_read_back_before_it_is_replaced() {
         ("the last read failed", "w1 r1 w2", &[], 1),
     ] {
         let findings = check(&history(operations), Some(&FinalState::default()));
-        assert_eq!((findings.faults().as_slice(), findings.unread.len()), (faults, unread), "{case}");
+        assert_eq!((findings.faults().as_slice(), findings.unread.len()), (anomalies, unread), "{case}");
     }
 }

@@ -23,7 +23,7 @@ fn lost(prediction: &Prediction) -> String {
 }
 
 #[test]
-fn losses_calculated_by_hand() {
+fn predicted_losses_match_the_manually_calculated_ones() {
     let cases = [
         ("three-node", "kill host node1", ""),
         ("three-node", "kill host node1 + kill host node2", "coordination database"),
@@ -53,17 +53,18 @@ fn losses_calculated_by_hand() {
     }
 }
 
-/// The conditional losses: each capability with the hosts that must not hold its address, or `*` for an open outcome.
+/// The conditional losses: each capability with the hosts that must not hold its address, or `*` for an undetermined
+/// outcome.
 fn conditions(prediction: &Prediction) -> String {
-    let of = |promise: &drill::CapabilityPrediction| match &promise.expected {
+    let describe = |predicted: &drill::CapabilityPrediction| match &predicted.expected {
         Expected::Serves | Expected::Lost => None,
-        Expected::Open => Some(format!("{}:*", promise.capability.id())),
+        Expected::Open => Some(format!("{}:*", predicted.capability.id())),
         Expected::LostIfHeld(held) => {
             let hosts: Vec<_> = held.iter().flat_map(|h| &h.by).map(|h| h.as_str()).collect();
-            Some(format!("{}:{}", promise.capability.id(), hosts.join(",")))
+            Some(format!("{}:{}", predicted.capability.id(), hosts.join(",")))
         }
     };
-    prediction.capabilities.iter().filter_map(of).collect::<Vec<_>>().join(" ")
+    prediction.capabilities.iter().filter_map(describe).collect::<Vec<_>>().join(" ")
 }
 
 #[test]
@@ -88,7 +89,7 @@ fn a_host_with_inbound_traffic_blocked_keeps_its_keepalived_addresses() {
 }
 
 #[test]
-fn a_partial_partition_has_an_open_outcome() {
+fn a_partial_partition_has_an_undetermined_outcome() {
     let cases = [
         ("three-node", "cut node1 from node2", "database:*"),
         ("three-node", "cut node1 from node2,node3", ""),
@@ -110,23 +111,27 @@ fn a_partial_partition_has_an_open_outcome() {
 #[test]
 fn role_dependent_outcomes_are_distinguished_from_certain_losses() {
     let mut cluster = example("replication");
-    let said = |cluster: &Cluster, fault: &str| {
+    let predict_database = |cluster: &Cluster, fault: &str| {
         let prediction = predicted(cluster, fault);
         let database = prediction.capabilities.iter().find(|p| p.capability == Capability::Database).unwrap();
         database.expected.clone()
     };
     let two = "freeze replication node1 + stop agent node3";
-    assert_eq!(said(&cluster, "freeze replication node1"), Expected::Serves);
-    assert_eq!(said(&cluster, two), Expected::Open);
-    assert_eq!(said(&cluster, "kill host node1 + kill host node3"), Expected::Lost, "without etcd's quorum");
+    assert_eq!(predict_database(&cluster, "freeze replication node1"), Expected::Serves);
+    assert_eq!(predict_database(&cluster, two), Expected::Open);
+    assert_eq!(
+        predict_database(&cluster, "kill host node1 + kill host node3"),
+        Expected::Lost,
+        "without etcd's quorum"
+    );
     let both = "freeze replication node1 + freeze replication node2";
-    assert_eq!(said(&example("cloudpods-3"), both), Expected::Lost);
-    assert_eq!(said(&example("three-node"), "freeze galera node1 + freeze galera node2"), Expected::Lost);
+    assert_eq!(predict_database(&example("cloudpods-3"), both), Expected::Lost);
+    assert_eq!(predict_database(&example("three-node"), "freeze galera node1 + freeze galera node2"), Expected::Lost);
     let Some(model::DatabaseMode::Replication(settings)) = cluster.database.as_mut().map(|d| &mut d.mode) else {
         panic!("a replicated database");
     };
     settings.on_replica_loss = model::OnReplicaLoss::Block;
-    assert_eq!(said(&cluster, two), Expected::Lost);
+    assert_eq!(predict_database(&cluster, two), Expected::Lost);
 }
 
 #[test]
@@ -154,12 +159,12 @@ fn only_capabilities_with_a_client_are_predicted() {
         let first = cluster.hosts[0].name.clone();
         let prediction = predicted(&cluster, &format!("kill host {first}"));
         let rules = components::capabilities(&cluster);
-        let promised: Vec<Capability> = prediction.capabilities.iter().map(|p| p.capability).collect();
+        let actual: Vec<Capability> = prediction.capabilities.iter().map(|p| p.capability).collect();
         // Rancher's servers have a page behind the gateways.
-        let further = [("rancher-1.6", Capability::Control), ("rainbond-5.1-split", Capability::Storage)];
-        let used = |c: &Capability| EXERCISED.contains(c) || further.contains(&(name, *c));
+        let additional = [("rancher-1.6", Capability::Control), ("rainbond-5.1-split", Capability::Storage)];
+        let used = |c: &Capability| EXERCISED.contains(c) || additional.contains(&(name, *c));
         let expected: Vec<Capability> = rules.iter().map(|(c, _)| *c).filter(used).collect();
-        assert_eq!(promised, expected, "{name}");
+        assert_eq!(actual, expected, "{name}");
     }
 }
 
@@ -172,9 +177,9 @@ fn pods_serve_while_a_worker_is_up_and_need_no_control_plane() {
         ("kill host node4 + cut host node5", Expected::Lost),
         ("kill host node4 + stop kubelet node5", Expected::Open),
     ] {
-        let promise =
+        let workloads =
             predicted(&cluster, fault).capabilities.into_iter().find(|p| p.capability == Capability::Workloads);
-        assert_eq!(promise.unwrap().expected, expected, "{fault}");
+        assert_eq!(workloads.unwrap().expected, expected, "{fault}");
     }
 }
 
@@ -189,9 +194,9 @@ fn storage_serves_while_two_of_three_bricks_are_up() {
         // Its clients are on both sides.
         ("cut storage1,manage1 from storage2,manage2,manage3", Expected::Open),
     ] {
-        let promises = predicted(&cluster, fault).capabilities;
+        let predictions = predicted(&cluster, fault).capabilities;
         assert_eq!(
-            promises.into_iter().find(|p| p.capability == Capability::Storage).unwrap().expected,
+            predictions.into_iter().find(|p| p.capability == Capability::Storage).unwrap().expected,
             expected,
             "{fault}"
         );
@@ -218,7 +223,7 @@ fn only_galera_may_serve_stale_reads() {
 }
 
 #[test]
-fn two_holders_are_allowed_only_for_isolated_or_paused_hosts() {
+fn a_duplicate_vip_is_allowed_only_for_isolated_or_paused_hosts() {
     let three = example("three-node");
     for (fault, two) in [
         ("kill host node1", false),
@@ -265,16 +270,19 @@ fn a_prediction_round_trips_through_json() {
 }
 
 #[test]
-fn a_service_is_lost_with_its_servers_and_may_miss_its_database() {
+fn a_service_is_lost_without_servers_and_undetermined_without_its_database() {
     let cluster = example("services");
-    let of = |fault: &str| predicted(&cluster, fault).capabilities.remove(0).expected;
-    assert_eq!(of("stop service/shop node1"), Expected::Serves);
-    assert_eq!(of("stop service/shop node1 + stop service/shop node2 + freeze service/shop node3"), Expected::Lost);
-    assert_eq!(of("kill host node1 + kill host node2"), Expected::Open);
+    let predict = |fault: &str| predicted(&cluster, fault).capabilities.remove(0).expected;
+    assert_eq!(predict("stop service/shop node1"), Expected::Serves);
+    assert_eq!(
+        predict("stop service/shop node1 + stop service/shop node2 + freeze service/shop node3"),
+        Expected::Lost
+    );
+    assert_eq!(predict("kill host node1 + kill host node2"), Expected::Open);
 }
 
 #[test]
-fn a_service_without_a_drill_client_is_not_taken_down_unannounced() {
+fn lost_services_include_those_without_a_drill_client() {
     let service = "  services: [{ name: worker, hosts: [node2], run: { unit: worker } }]\n";
     let cluster = model::parse(&(model::preset(model::Preset::ThreeNode).to_owned() + service)).unwrap();
     assert_eq!(predicted(&cluster, "kill host node2").lost_services(&cluster), ["worker"]);
@@ -302,7 +310,7 @@ fn partial_faults_are_survived_unless_the_degraded_member_is_active() {
         let cluster = example(name);
         let mut prediction = predicted(&cluster, fault);
         assert_eq!((open(&prediction).as_str(), lost(&prediction).as_str()), (before, ""), "{fault}");
-        prediction.narrow(&cluster, |host, asked| host.as_str() == "node3" && asked == role);
+        prediction.narrow(&cluster, |host, queried| host.as_str() == "node3" && queried == role);
         assert_eq!(open(&prediction), after, "{fault}");
     }
     for invalid in ["", "loss", "loss 0", "loss 100", "mtu 20", "flap 2"] {

@@ -25,8 +25,8 @@ fn steps(client: u16) -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 2..60)
 }
 
-/// The primary at a given time. There is none during a failover, and a host's turn recurs only after more than
-/// `HANDOVER`.
+/// The primary at a given time. There is none during a failover, and a host becomes the primary again only after more
+/// than `MIN_FAILBACK_US`.
 fn primary(at: u64) -> Option<&'static str> {
     match at % 2_100_000 {
         0..650_000 => Some("a"),
@@ -114,12 +114,12 @@ prop_compose! {
 }
 
 /// Plants an anomaly. Returns false if the history has no suitable operation.
-fn plant(fault: Contradiction, history: &mut History, last: &mut FinalState, at: Index) -> bool {
+fn plant(anomaly: Contradiction, history: &mut History, last: &mut FinalState, at: Index) -> bool {
     let values = last.copies[0].values.as_mut().unwrap();
-    let pick = |of: Vec<usize>| (!of.is_empty()).then(|| of[at.index(of.len())]);
+    let pick = |candidates: Vec<usize>| (!candidates.is_empty()).then(|| candidates[at.index(candidates.len())]);
     let operations = &mut history.operations;
     let all = 0..operations.len();
-    match fault {
+    match anomaly {
         Contradiction::Lost => {
             let acknowledged = all.filter(|i| operations[*i].good() && operations[*i].written().is_some());
             let Some(chosen) = pick(acknowledged.collect()) else { return false };
@@ -130,8 +130,8 @@ fn plant(fault: Contradiction, history: &mut History, last: &mut FinalState, at:
         Contradiction::Unexpected => {
             let refused = all.filter(|i| matches!(operations[*i].outcome, Outcome::Refused(_)));
             let refused: Vec<_> = refused.filter(|i| operations[*i].written().is_some()).collect();
-            let stranger = pick(refused).and_then(|i| operations[i].written()).unwrap_or(value(SESSION, 10_000));
-            values.push((stranger, 1));
+            let unexpected = pick(refused).and_then(|i| operations[i].written()).unwrap_or(value(SESSION, 10_000));
+            values.push((unexpected, 1));
             true
         }
         Contradiction::Repeated => {
@@ -142,7 +142,7 @@ fn plant(fault: Contradiction, history: &mut History, last: &mut FinalState, at:
             values[chosen].1 = 2;
             true
         }
-        Contradiction::WentBack | Contradiction::Stale | Contradiction::Phantom => plant_read(fault, operations, at),
+        Contradiction::WentBack | Contradiction::Stale | Contradiction::Phantom => plant_read(anomaly, operations, at),
         Contradiction::TwoWriters => {
             let mut writes: Vec<usize> =
                 all.filter(|i| operations[*i].good() && operations[*i].written().is_some()).collect();
@@ -163,7 +163,7 @@ fn plant(fault: Contradiction, history: &mut History, last: &mut FinalState, at:
 }
 
 /// Makes one read wrong.
-fn plant_read(fault: Contradiction, operations: &mut [Operation], at: Index) -> bool {
+fn plant_read(anomaly: Contradiction, operations: &mut [Operation], at: Index) -> bool {
     let mut reads: Vec<usize> = (0..operations.len())
         .filter(|i| operations[*i].good() && matches!(operations[*i].act, Act::Highest { .. }))
         .collect();
@@ -176,20 +176,20 @@ fn plant_read(fault: Contradiction, operations: &mut [Operation], at: Index) -> 
         let before = operations.iter().filter(|o| o.good() && o.client == SESSION && o.ended < operations[i].sent);
         before.filter_map(Operation::written).map(|v| v.sequence).max().unwrap_or(0)
     };
-    let mut places = Vec::new();
+    let mut candidates = Vec::new();
     for (n, read) in reads.iter().enumerate() {
         let previous = n.checked_sub(1).map_or(0, |p| saw(reads[p]));
-        let wrong = match fault {
+        let wrong = match anomaly {
             Contradiction::WentBack => (previous > 0).then_some(0),
             Contradiction::Stale => (previous < known(*read)).then_some(previous),
             _ => Some(10_000),
         };
-        places.extend(wrong.map(|w| (*read, w)));
+        candidates.extend(wrong.map(|w| (*read, w)));
     }
-    if places.is_empty() {
+    if candidates.is_empty() {
         return false;
     }
-    let (chosen, wrong) = places[at.index(places.len())];
+    let (chosen, wrong) = candidates[at.index(candidates.len())];
     if let Act::Highest { saw, .. } = &mut operations[chosen].act {
         saw.retain(|v| v.writer != SESSION);
         saw.extend((wrong > 0).then_some(value(SESSION, wrong)));
@@ -220,14 +220,14 @@ proptest! {
     }
 
     #[test]
-    fn a_planted_fault_is_found_and_no_other((mut history, mut last) in lives(), fault in faults(), at: Index) {
+    fn only_the_planted_anomaly_is_found((mut history, mut last) in lives(), fault in faults(), at: Index) {
         prop_assume!(plant(fault, &mut history, &mut last, at));
         let findings = check(&history, Some(&last));
         prop_assert_eq!(findings.faults(), vec![fault], "{:?}", findings);
     }
 
     #[test]
-    fn bounds_hold_and_gaps_do_not_overlap((history, _) in lives()) {
+    fn gaps_are_within_their_bounds_and_do_not_overlap((history, _) in lives()) {
         for service in check(&history, None).services {
             let mut last = 0;
             for gap in &service.gaps {

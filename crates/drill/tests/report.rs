@@ -15,7 +15,7 @@ fn trial(outcome: Outcome, seen: &[(Capability, bool, Observed, Option<f64>)]) -
         gap_ms: *gap_ms,
         gap_at_most_ms: *gap_ms,
     });
-    let promises = seen.iter().map(|(capability, serves, ..)| CapabilityPrediction {
+    let predictions = seen.iter().map(|(capability, serves, ..)| CapabilityPrediction {
         capability: *capability,
         expected: if *serves { Expected::Serves } else { Expected::Lost },
     });
@@ -24,7 +24,7 @@ fn trial(outcome: Outcome, seen: &[(Capability, bool, Observed, Option<f64>)]) -
         prediction: Prediction {
             serve_if_standby: vec![],
             trial: Trial { name: "kill host node1".into(), faults: vec![], losses: vec![], partition: None },
-            capabilities: promises.collect(),
+            capabilities: predictions.collect(),
             holders: Holders::One,
             reads: Reads::Current,
         },
@@ -94,7 +94,7 @@ fn a_drill_that_was_cut_short_has_not_passed() {
 }
 
 #[test]
-fn gaps_calculated_by_hand() {
+fn downtime_is_summarized_as_the_median_and_maximum_gap() {
     let cases: [(&[Option<f64>], f64, f64); 5] = [
         (&[None], 0.0, 0.0),
         (&[Some(700.0)], 700.0, 700.0),

@@ -11,8 +11,8 @@ const NOTHING: AllowedMethods = AllowedMethods { lab: false, power: false };
 const LAB: AllowedMethods = AllowedMethods { lab: true, power: false };
 const ALL: AllowedMethods = AllowedMethods { lab: true, power: true };
 
-fn cluster(which: Preset) -> Cluster {
-    model::parse(preset(which)).unwrap()
+fn cluster(kind: Preset) -> Cluster {
+    model::parse(preset(kind)).unwrap()
 }
 
 fn three() -> Cluster {
@@ -47,11 +47,11 @@ fn words(trial: &Trial) -> String {
             format!("cut {direction}")
         }
     };
-    let strikes = trial.faults.iter().map(|s| format!("{}: {}", s.host, how(&s.how))).collect::<Vec<_>>().join(", ");
+    let faults = trial.faults.iter().map(|s| format!("{}: {}", s.host, how(&s.how))).collect::<Vec<_>>().join(", ");
     let losses = trial.losses.iter().map(Loss::to_string).collect::<Vec<_>>().join(", ");
     let names = |hosts: &[HostName]| hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join("+");
     let groups = trial.partition.as_ref().map(|p| format!("{} | {}", names(&p.near), names(&p.far)));
-    [strikes, losses, groups.unwrap_or_default()].join("; ")
+    [faults, losses, groups.unwrap_or_default()].join("; ")
 }
 
 /// Each form, with the trial that it parses to.
@@ -81,7 +81,7 @@ const FORMS: [(&str, &str); 16] = [
 ];
 
 #[test]
-fn every_form_parses() {
+fn every_fault_syntax_form_parses() {
     for (text, expected) in FORMS {
         let trial = parse(text, &three(), ALL).unwrap();
         assert_eq!(words(&trial), expected, "{text}");
@@ -153,8 +153,8 @@ fn invalid_faults_return_specific_errors() {
         ("stop etcd node1 + reset host node1", ALL, Twice("node1".to_owned())),
         ("stop etcd node1 + stop etcd node1", ALL, Twice("node1".to_owned())),
     ];
-    for (text, means, expected) in cases {
-        assert_eq!(parse(text, &three(), means), Err(expected), "{text:?}");
+    for (text, allowed, expected) in cases {
+        assert_eq!(parse(text, &three(), allowed), Err(expected), "{text:?}");
     }
 }
 
@@ -171,7 +171,7 @@ fn the_examples_in_the_syntax_error_parse() {
 }
 
 #[test]
-fn a_component_is_known_only_where_it_runs() {
+fn a_component_fault_is_valid_only_on_hosts_that_run_the_component() {
     let five = cluster(Preset::FiveNode);
     assert!(parse("stop galera node4", &five, ALL).is_ok());
     let refused = parse("stop galera node1", &five, ALL);
@@ -184,9 +184,9 @@ fn a_component_is_known_only_where_it_runs() {
     assert!(matches!(parse("stop galera node1", &single, ALL), Err(ParseFaultError::Component { .. })));
 }
 
-/// How many trials there are: hosts, components on hosts, pairs of hosts.
+/// Each case has the number of hosts, of components on hosts, and of pairs of hosts.
 #[test]
-fn every_loss_of_order_one_is_tried_and_every_pair_on_request() {
+fn trials_cover_every_single_failure_and_optionally_every_host_pair() {
     let cases = [
         (Preset::Single, 1, 6, 0),
         // etcd, galera, agent, balancer, gateway and vip on each of three.
@@ -194,34 +194,34 @@ fn every_loss_of_order_one_is_tried_and_every_pair_on_request() {
         // etcd, galera, gateway and vip on three each, the balancer on the two that may hold its address, the agent on all.
         (Preset::FiveNode, 5, 19, 10),
     ];
-    for (which, hosts, components, pairs) in cases {
-        let cluster = cluster(which);
+    for (kind, hosts, components, pairs) in cases {
+        let cluster = cluster(kind);
         let count = |order, with| trials(&cluster, order, with, LAB).len();
         let found = [count(1, false), count(1, true), count(2, false), count(2, true)];
-        assert_eq!(found, [hosts, hosts + components, hosts + pairs, hosts + components + pairs], "{which:?}");
+        assert_eq!(found, [hosts, hosts + components, hosts + pairs, hosts + components + pairs], "{kind:?}");
     }
 }
 
 #[test]
 fn host_trials_use_the_most_severe_available_method() {
-    let verbs = |means| {
-        let all = trials(&three(), 2, false, means);
+    let verbs = |allowed| {
+        let all = trials(&three(), 2, false, allowed);
         all.iter().map(|t| t.name.split(' ').next().unwrap().to_owned()).collect::<std::collections::BTreeSet<_>>()
     };
-    for (means, verb) in
+    for (allowed, verb) in
         [(ALL, "kill"), (LAB, "kill"), (AllowedMethods { lab: false, power: true }, "reset"), (NOTHING, "cut")]
     {
-        assert_eq!(Vec::from_iter(verbs(means)), [verb], "{means:?}");
+        assert_eq!(Vec::from_iter(verbs(allowed)), [verb], "{allowed:?}");
     }
 }
 
 #[test]
 fn names_of_trials_parse_back_to_the_same_trial() {
-    for which in [Preset::Single, Preset::ThreeNode, Preset::FiveNode] {
-        let cluster = cluster(which);
-        for means in [NOTHING, LAB, AllowedMethods { lab: false, power: true }, ALL] {
-            for trial in trials(&cluster, 2, true, means) {
-                assert_eq!(parse(&trial.name, &cluster, means).as_ref(), Ok(&trial), "{}", trial.name);
+    for kind in [Preset::Single, Preset::ThreeNode, Preset::FiveNode] {
+        let cluster = cluster(kind);
+        for allowed in [NOTHING, LAB, AllowedMethods { lab: false, power: true }, ALL] {
+            for trial in trials(&cluster, 2, true, allowed) {
+                assert_eq!(parse(&trial.name, &cluster, allowed).as_ref(), Ok(&trial), "{}", trial.name);
             }
         }
     }
@@ -232,10 +232,10 @@ fn names_of_trials_parse_back_to_the_same_trial() {
 }
 
 #[test]
-fn only_pauses_and_cuts_may_duplicate_an_address() {
+fn only_pauses_freezes_and_partitions_may_duplicate_a_vip() {
     for (text, _) in FORMS {
-        let silent = ["pause", "cut", "freeze"].iter().any(|verb| text.contains(verb));
-        assert_eq!(parse(text, &three(), ALL).unwrap().may_duplicate_vip(), silent, "{text}");
+        let expected = ["pause", "cut", "freeze"].iter().any(|verb| text.contains(verb));
+        assert_eq!(parse(text, &three(), ALL).unwrap().may_duplicate_vip(), expected, "{text}");
     }
 }
 
@@ -272,12 +272,12 @@ fn texts() -> impl Strategy<Value = String> {
 proptest! {
     #[test]
     fn parsing_never_panics(text in prop_oneof![any::<String>(), texts()], lab: bool, power: bool) {
-        let (cluster, means) = (three(), AllowedMethods { lab, power });
-        match parse(&text, &cluster, means) {
+        let (cluster, allowed) = (three(), AllowedMethods { lab, power });
+        match parse(&text, &cluster, allowed) {
             // Every valid trial injects a fault, and its name parses to the same trial.
             Ok(trial) => {
                 prop_assert!(!trial.faults.is_empty() || trial.partition.is_some());
-                prop_assert_eq!(parse(&trial.name, &cluster, means), Ok(trial));
+                prop_assert_eq!(parse(&trial.name, &cluster, allowed), Ok(trial));
             }
             Err(error) => prop_assert!(!error.to_string().is_empty()),
         }
@@ -285,7 +285,7 @@ proptest! {
 }
 
 #[test]
-fn a_service_link_is_a_fault_of_its_own() {
+fn cutting_a_service_network_link_is_a_separate_trial() {
     let cluster = cluster(Preset::Networks);
     let trial = parse("cut link/service node2", &cluster, NOTHING).unwrap();
     assert_eq!(trial.losses, [Loss::Component { component: "link/service".into(), host: "node2".into() }]);

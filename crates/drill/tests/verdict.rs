@@ -10,11 +10,11 @@ use wire::Note;
 /// Predicts that the database is lost and everything else serves.
 fn prediction(holders: Holders) -> Prediction {
     let expected = |capability| if capability == Database { Expected::Lost } else { Expected::Serves };
-    let promise = |capability| CapabilityPrediction { capability, expected: expected(capability) };
+    let predict = |capability| CapabilityPrediction { capability, expected: expected(capability) };
     Prediction {
         serve_if_standby: vec![],
         trial: Trial { name: "kill host node1".into(), faults: vec![], losses: vec![], partition: None },
-        capabilities: [Coordination, Database, Ingress].map(promise).to_vec(),
+        capabilities: [Coordination, Database, Ingress].map(predict).to_vec(),
         holders,
         reads: Reads::Current,
     }
@@ -39,14 +39,13 @@ fn a_conditional_loss_depends_on_the_address_holder() {
 }
 
 #[test]
-fn an_open_prediction_accepts_only_stable_states() {
+fn an_undetermined_prediction_accepts_only_stable_states() {
     let fits = |serves, observed| matches_prediction(serves, observed);
     assert!(fits(None, Observed::Served) && fits(None, Observed::Lost) && !fits(None, Observed::Unsteady));
     assert!(fits(Some(true), Observed::Served) && !fits(Some(true), Observed::Lost));
     assert!(!fits(Some(false), Observed::Served) && fits(Some(false), Observed::Lost));
 }
 
-/// Exactly what was predicted.
 fn perfect() -> Observation {
     Observation {
         capabilities: vec![
@@ -75,9 +74,8 @@ fn a_matching_observation_has_no_differences() {
     }
 }
 
-/// They are still counted and reported.
 #[test]
-fn late_reads_are_no_difference_where_they_were_predicted() {
+fn predicted_stale_reads_are_not_a_difference() {
     let mut observation = perfect();
     observation.data.back_in_time = vec!["a".into()];
     let prediction = Prediction { reads: Reads::MayBeLate, ..prediction(Holders::One) };
@@ -87,7 +85,7 @@ fn late_reads_are_no_difference_where_they_were_predicted() {
 }
 
 #[test]
-fn each_difference_is_found_alone() {
+fn each_kind_of_difference_is_detected_independently() {
     type Case = (fn(&mut Observation), Difference);
     let cases: Vec<Case> = vec![
         (|o| o.data.lost = vec!["a".into(), "b".into()], Difference::LostWrites { count: 2 }),
@@ -114,7 +112,7 @@ fn each_difference_is_found_alone() {
 }
 
 #[test]
-fn a_capability_must_be_as_promised_to_the_end() {
+fn a_capability_that_is_unsteady_or_not_as_predicted_is_a_difference() {
     let cases = [
         (Coordination, Observed::Served, false),
         (Coordination, Observed::Lost, true),
@@ -128,8 +126,8 @@ fn a_capability_must_be_as_promised_to_the_end() {
     ];
     for (capability, observed, differs) in cases {
         let differences = found(Holders::One, |o| {
-            let place = o.capabilities.iter().position(|c| c.capability == capability).unwrap();
-            o.capabilities[place].observed = observed;
+            let index = o.capabilities.iter().position(|c| c.capability == capability).unwrap();
+            o.capabilities[index].observed = observed;
         });
         let expected = Difference::Capability { capability, predicted_to_serve: capability != Database, observed };
         assert_eq!(differences, if differs { vec![expected] } else { vec![] }, "{capability:?} {observed:?}");
@@ -137,7 +135,7 @@ fn a_capability_must_be_as_promised_to_the_end() {
 }
 
 #[test]
-fn two_holders_are_checked_against_the_predicted_limit() {
+fn duplicate_vip_time_is_checked_against_the_predicted_limit() {
     let within = |within_ms| Holders::TwoUntilHeard { within_ms };
     // The prediction, the time with two holders outside and during the fault, and the expected difference.
     let cases = [

@@ -1,7 +1,7 @@
 //! A digest of the files in an image that does not depend on how they were packed.
 //!
-//! Hosts keep only the unpacked image, so their copy has other bytes than the image file. They also add mount points to
-//! it, which is why directories and empty files do not count.
+//! Hosts keep only the unpacked image, so their exported archive differs from the image file. They also add mount
+//! points, so directories and empty files are ignored.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -16,7 +16,7 @@ use crate::file::Sha256;
 enum Node {
     Directory,
     EmptyFile,
-    /// A file or a symbolic link, with all that must stay the same.
+    /// A file's mode and hash, or a symbolic link's target.
     Content(Vec<u8>),
 }
 
@@ -25,7 +25,7 @@ pub fn content_digest_of_copy(path: &Path) -> io::Result<String> {
     content_digest(zstd::Decoder::new(File::open(path)?)?)
 }
 
-/// The digest of a tar archive. Fails for an archive that could unpack to other files than it lists.
+/// The digest of a tar archive. Fails for an archive that could unpack to files other than those that it lists.
 pub fn content_digest(archive: impl Read) -> io::Result<String> {
     let mut nodes: BTreeMap<PathBuf, Node> = BTreeMap::new();
     for entry in tar::Archive::new(archive).entries()? {
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn packing_and_mount_points_do_not_count_but_contents_do() {
+    fn the_digest_depends_on_contents_but_not_on_packing_or_mount_points() {
         let (a, b, link) =
             ((Regular, "usr/a", 0o755, "x"), (Regular, "usr/b", 0o755, "x"), (Symlink, "usr/l", 0o777, "."));
         let built = digest(&[a, (Link, "usr/b", 0o755, "usr/a"), link]).unwrap();

@@ -62,7 +62,7 @@ pub struct ImageFile {
 }
 
 impl ImageFile {
-    /// Its packages and their versions, one per line.
+    /// The image's packages and their versions, one per line.
     pub fn contents(&self) -> Result<String, Error> {
         let read = || {
             for entry in tar::Archive::new(zstd::Decoder::new(File::open(&self.path)?)?).entries()? {
@@ -83,33 +83,33 @@ pub fn open(path: &Path) -> Result<ImageFile, Error> {
     let unreadable = || Error::file("cannot read", path);
     let mut file = BufReader::with_capacity(256 << 10, File::open(path).map_err(unreadable())?);
     let (mut magic, mut length_bytes) = ([0; 4], [0; 4]);
-    let begun = file.read_exact(&mut magic).and_then(|()| file.read_exact(&mut length_bytes));
+    let header = file.read_exact(&mut magic).and_then(|()| file.read_exact(&mut length_bytes));
     let length = u32::from_le_bytes(length_bytes);
-    if begun.is_err() || magic != SKIPPABLE_MAGIC || length > MAX_DESCRIPTION_BYTES {
+    if header.is_err() || magic != SKIPPABLE_MAGIC || length > MAX_DESCRIPTION_BYTES {
         return Err(refused("engines-no-image"));
     }
     let mut description = vec![0; length as usize];
     file.read_exact(&mut description).map_err(|_| refused("engines-no-image"))?;
     let mut image: Image = serde_json::from_slice(&description).map_err(|_| refused("engines-no-image"))?;
-    let begun = 8 + u64::from(length);
+    let header_bytes = 8 + u64::from(length);
     let bytes = std::fs::metadata(path).map_err(unreadable())?.len();
     let mut hash = Sha256::of(&[magic, length_bytes].concat());
     hash.update(&description);
-    let packed = bytes.saturating_sub(begun + (TRAILER_BYTES + signature::FRAME_BYTES) as u64);
-    io::copy(&mut (&mut file).take(packed), &mut hash).map_err(unreadable())?;
-    let mut closing = Vec::new();
-    file.read_to_end(&mut closing).map_err(unreadable())?;
-    let signed = closing.drain(..closing.len().saturating_sub(TRAILER_BYTES)).collect::<Vec<_>>();
+    let archive_bytes = bytes.saturating_sub(header_bytes + (TRAILER_BYTES + signature::FRAME_BYTES) as u64);
+    io::copy(&mut (&mut file).take(archive_bytes), &mut hash).map_err(unreadable())?;
+    let mut tail = Vec::new();
+    file.read_to_end(&mut tail).map_err(unreadable())?;
+    let signature_frame = tail.drain(..tail.len().saturating_sub(TRAILER_BYTES)).collect::<Vec<_>>();
     // Images were not always signed.
-    if signature::is_frame(&signed) {
-        let signer = signature::signer(&signed, &hash.current_digest());
+    if signature::is_frame(&signature_frame) {
+        let signer = signature::signer(&signature_frame, &hash.current_digest());
         image.signer = Some(signer.ok_or_else(|| refused("engines-file-damaged"))?);
     }
-    hash.update(&signed);
-    if closing != trailer(&hash) {
+    hash.update(&signature_frame);
+    if tail != trailer(&hash) {
         return Err(refused("engines-file-damaged"));
     }
-    hash.update(&closing);
+    hash.update(&tail);
     image.digest = hash.hex();
     Ok(ImageFile { image, path: path.to_owned(), bytes })
 }
@@ -137,14 +137,14 @@ pub fn begin(output: &mut impl Write, image: &Image) -> io::Result<()> {
     output.write_all(&description)
 }
 
-/// Appends the signature and the closing frame to an otherwise complete file.
+/// Appends the signature and the trailer to an otherwise complete file.
 pub fn end(path: &Path, key: &Key) -> io::Result<()> {
     let mut hash = Sha256::of(&[]);
     io::copy(&mut File::open(path)?, &mut hash)?;
     let mut file = File::options().append(true).open(path)?;
-    let signed = key.frame(&hash.current_digest());
-    hash.update(&signed);
-    file.write_all(&signed)?;
+    let signature_frame = key.frame(&hash.current_digest());
+    hash.update(&signature_frame);
+    file.write_all(&signature_frame)?;
     file.write_all(&trailer(&hash))?;
     file.sync_all()
 }
@@ -163,37 +163,37 @@ mod tests {
         let path = directory.path().join("image");
         let code = |path: &Path| open(path).unwrap_err().note().code;
         let image = Image { architecture: wire::Architecture::Aarch64, ..Image::default() };
-        let place = directory.path().join("keys/engines.key");
-        let key = Key::load_or_create(&place).unwrap();
+        let key_path = directory.path().join("keys/engines.key");
+        let key = Key::load_or_create(&key_path).unwrap();
         let write = |image: &Image| {
             begin(&mut File::create(&path).unwrap(), image).and_then(|()| end(&path, &key)).unwrap();
         };
         write(&image);
-        let carried = open(&path).unwrap();
-        assert_eq!(carried.image.architecture, image.architecture);
-        assert_eq!((carried.image.digest.len(), carried.bytes), (64, std::fs::metadata(&path).unwrap().len()));
+        let opened = open(&path).unwrap();
+        assert_eq!(opened.image.architecture, image.architecture);
+        assert_eq!((opened.image.digest.len(), opened.bytes), (64, std::fs::metadata(&path).unwrap().len()));
         assert_eq!(open_all(&[path.clone(), path.clone()]).unwrap_err().note().code, "engines-same-architecture");
-        let signer = carried.image.signer;
+        let signer = opened.image.signer;
         assert_eq!(signer.as_ref().map(String::len), Some(44));
-        let again = Key::load_or_create(&place).unwrap();
+        let again = Key::load_or_create(&key_path).unwrap();
         begin(&mut File::create(&path).unwrap(), &image).and_then(|()| end(&path, &again)).unwrap();
         assert_eq!(open(&path).unwrap().image.signer, signer, "the key is kept");
-        let mut closed = std::fs::read(&path).unwrap();
-        closed.truncate(closed.len() - TRAILER_BYTES - signature::FRAME_BYTES);
-        let closing = trailer(&Sha256::of(&closed));
-        std::fs::write(&path, [closed.clone(), closing].concat()).unwrap();
+        let mut unsigned = std::fs::read(&path).unwrap();
+        unsigned.truncate(unsigned.len() - TRAILER_BYTES - signature::FRAME_BYTES);
+        let tail = trailer(&Sha256::of(&unsigned));
+        std::fs::write(&path, [unsigned.clone(), tail].concat()).unwrap();
         assert_eq!(open(&path).unwrap().image.signer, None, "an unsigned image of an earlier release");
-        let forged = [closed, key.frame(&[0; 32])].concat();
-        let closing = trailer(&Sha256::of(&forged));
-        std::fs::write(&path, [forged, closing].concat()).unwrap();
+        let forged = [unsigned, key.frame(&[0; 32])].concat();
+        let tail = trailer(&Sha256::of(&forged));
+        std::fs::write(&path, [forged, tail].concat()).unwrap();
         assert_eq!(code(&path), "engines-file-damaged", "signed for something else");
         write(&image);
-        File::options().write(true).open(&path).unwrap().set_len(carried.bytes - 1).unwrap();
+        File::options().write(true).open(&path).unwrap().set_len(opened.bytes - 1).unwrap();
         assert_eq!(code(&path), "engines-file-damaged", "cut off");
         write(&image);
         let mut bytes = std::fs::read(&path).unwrap();
-        let place = bytes.len() - TRAILER_BYTES - 3;
-        bytes[place] ^= 1;
+        let offset = bytes.len() - TRAILER_BYTES - 3;
+        bytes[offset] ^= 1;
         std::fs::write(&path, bytes).unwrap();
         assert!(code(&path).starts_with("engines-"), "changed");
         for text in ["", "apiVersion: quorate.dev/v1alpha1\n"] {

@@ -24,12 +24,12 @@ impl Key {
     pub fn load_or_create(path: &Path) -> Result<Self, Error> {
         let refused = || Error::Noted(Note::new("engines-no-key").with("path", path.display()));
         if !path.exists() {
-            let made = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new()).map_err(|_| refused())?;
+            let generated = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new()).map_err(|_| refused())?;
             if let Some(parent) = path.parent() {
                 atomic_file::create_dir_all(parent, 0o700)
                     .map_err(Error::file("cannot create the directory", parent))?;
             }
-            atomic_file::create_new(path, made.as_ref(), atomic_file::PRIVATE)
+            atomic_file::create_new(path, generated.as_ref(), atomic_file::PRIVATE)
                 .map_err(Error::file("cannot write", path))?;
         }
         let key = fs::read(path).map_err(Error::file("cannot read", path))?;
@@ -47,7 +47,6 @@ impl Key {
     }
 }
 
-/// Whether these bytes are the frame of a signature.
 pub(crate) fn is_frame(bytes: &[u8]) -> bool {
     bytes.len() == FRAME_BYTES && bytes.starts_with(&FRAME_HEADER)
 }

@@ -8,9 +8,9 @@ use crate::{EtcdFacts, LocalState, Position, Record, Report};
 /// How a server is started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Role {
-    /// Its unacknowledged tail is committed (`--init-rpl-role=MASTER`).
+    /// Commits the unacknowledged tail of its binary log (`--init-rpl-role=MASTER`).
     Primary,
-    /// Its unacknowledged tail is truncated (`--init-rpl-role=SLAVE`).
+    /// Truncates the unacknowledged tail of its binary log (`--init-rpl-role=SLAVE`).
     Replica,
 }
 
@@ -42,13 +42,13 @@ pub enum Task {
     Quiesce,
     /// Replace the data with a clone of this host, and keep the old data. The server is stopped if it is running.
     Rebuild(String),
-    /// Restore the variables that the guarantee depends on.
+    /// Restore the variables that the durability guarantee depends on.
     RestoreSettings,
     /// Revert a manual change of `read_only` to this value, without closing sessions.
     RestoreReadOnly(bool),
     /// Close all sessions, disable semi-synchronous commits, and start an empty binary log after this sequence number.
     RestartLog { after: u64 },
-    /// Decide whether a replica's suspicious log entries changed data. Afterwards it is either diverged or can follow.
+    /// Decide whether a replica's suspicious log entries changed data. It is then either diverged or can follow.
     AuditLog,
 }
 
@@ -173,9 +173,8 @@ pub enum Event {
     ReportPublished(WriteOutcome),
     /// The leader key was released, or the outcome is unknown.
     Released,
-    /// The server's processes are gone.
+    /// The server's processes have exited.
     Killed,
-    /// The task on the server ended.
     TaskEnded {
         task: Task,
         ended: TaskOutcome,

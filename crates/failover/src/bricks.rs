@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-/// Identifies one copy of the files at a place in the volume. Counts start from zero for each copy.
+/// Identifies one copy of the files at a position in the volume. Counts start from zero for each copy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Incarnation {
     /// Increases when a disk or a host is replaced.
@@ -54,7 +54,7 @@ pub struct Ledger {
     pub epoch: u64,
     pub incarnation: Incarnation,
     pub excluded: Option<Exclusion>,
-    /// By the peer's place.
+    /// By the peer's position in the volume.
     pub links: BTreeMap<usize, Link>,
 }
 
@@ -63,7 +63,7 @@ pub struct Brick {
     pub place: usize,
     pub arbiter: bool,
     pub serving: bool,
-    /// The places for which GlusterFS has pending heals on this brick.
+    /// The positions for which GlusterFS has pending heals on this brick.
     pub blames: BTreeSet<usize>,
     pub ledger: Ledger,
 }
@@ -78,7 +78,7 @@ impl Brick {
         if link.peer == peer.ledger.incarnation { link.count } else { 0 }
     }
 
-    /// Whether `peer` has seen a later state of this brick. `self` must not be an older reading than `peer`.
+    /// Whether `peer` has seen a later state of this brick. `self` must not have been read before `peer`.
     fn is_behind(&self, peer: &Self) -> bool {
         if self.ledger.epoch != peer.ledger.epoch {
             return self.ledger.epoch < peer.ledger.epoch;
@@ -96,7 +96,7 @@ impl Brick {
         self.ledger.excluded.is_none()
     }
 
-    /// Takes this brick's turn in the count with a peer.
+    /// Advances this brick's lockstep counter with a peer.
     pub fn exchange(&mut self, peer: &Self) {
         if self.serving && self.is_included() && peer.is_included() && !self.is_behind(peer) && !peer.is_behind(self) {
             let count = self.count_with(peer).max(peer.count_with(self).saturating_add(1));
@@ -122,7 +122,7 @@ pub enum Peer {
 }
 
 impl Peer {
-    /// Whether the peer has given no trusted report.
+    /// Whether there is no trusted report from the peer.
     pub fn is_unknown(&self) -> bool {
         matches!(self, Self::Unreachable | Self::Downgraded)
     }
@@ -145,7 +145,7 @@ pub enum Recovery {
     Refill { sources: Vec<usize>, ledger: Ledger, redundant: bool },
     /// The whole set was rolled back, and this is its newest copy of the data.
     Adopt,
-    /// Another disk or host has taken this place.
+    /// Another disk or host has taken this position.
     Replaced,
     /// No other brick has a complete copy.
     NoSource,
@@ -216,7 +216,8 @@ impl SetView {
     pub fn admission(&self) -> Admission {
         let agreeing: Vec<_> = self.tracked().filter(|peer| peer.is_included() && !peer.is_behind(&self.own)).collect();
         let has_quorum = agreeing.len() + 1 >= self.quorum();
-        // Such an arbiter has nothing to serve, and by waiting it shows that the whole set has restarted.
+        // An arbiter without an agreeing peer has nothing to serve. By waiting, it lets the peers see that the whole
+        // set has restarted.
         let outlived_data = self.own.arbiter && agreeing.is_empty() && self.tracked().count() == self.peers.len();
         if self.exclusion().is_some() || outlived_data {
             Admission::Wait
@@ -243,7 +244,8 @@ impl SetView {
         (arbiter.ledger.incarnation == witness && !arbiter.blames.contains(&other.place)).then_some(other.place)
     }
 
-    /// The ledger that makes this brick authoritative. The time keeps the epoch above those of unreachable peers.
+    /// The ledger that makes this brick authoritative. Using the current time keeps the epoch above those of
+    /// unreachable peers.
     pub fn adopted(&self, now_ms: u64) -> Ledger {
         let epoch = self.all().map(|brick| brick.ledger.epoch.saturating_add(1)).fold(now_ms, u64::max);
         Ledger { epoch, incarnation: self.own.ledger.incarnation, ..Ledger::default() }

@@ -19,7 +19,7 @@ pub struct EtcdMemberStatus {
     pub leader: String,
     /// Its Raft log index.
     pub index: u64,
-    /// Whether it shares its host with a server of the database.
+    /// Whether its host runs a database server.
     pub database: bool,
     /// Whether its host is drained, is in maintenance, or has an impaired network.
     pub avoided: bool,
@@ -82,7 +82,7 @@ mod tests {
         assert_eq!(successor(None, &own, &others), None);
         assert_eq!(successor(Some(SETTLE_DELAY / 2), &own, &others), None);
         assert_eq!(successor(LONG, &own, &[others[0].clone(), None]), None);
-        // In the middle of an election they do not agree.
+        // During an election, the members disagree about the leader.
         let elsewhere = EtcdMemberStatus { leader: "3".into(), ..member("3", 500, false) };
         assert_eq!(successor(LONG, &own, &[others[0].clone(), Some(elsewhere)]), None);
     }

@@ -8,7 +8,7 @@ pub struct LocalState {
     /// The identity of the data directory; `None` before it has one.
     pub data: Option<String>,
     pub server: Server,
-    /// The server is slow for a known reason: commits wait for a client's lock, or it is writing much data.
+    /// The server is slow for a known reason: commits wait for a client's lock, or it is writing a lot of data.
     pub busy: bool,
 }
 
@@ -17,7 +17,7 @@ pub struct LocalState {
 pub enum BinaryLog {
     #[default]
     Complete,
-    /// MariaDB has turned it off after an error, until its next start.
+    /// MariaDB has turned the log off after an error, until its next start.
     Failed,
     /// An option file excludes some commits.
     Filtered,
@@ -38,7 +38,7 @@ pub enum Server {
 pub struct ServerStatus {
     /// The server's incarnation as a replica; see [`crate::Member`].
     pub instance: String,
-    /// Whether it takes writes from clients (`read_only=0`).
+    /// Whether it accepts writes from clients (`read_only=0`).
     pub writable: bool,
     /// Its replication source; `None` for a primary.
     pub source: Option<Source>,
@@ -46,13 +46,12 @@ pub struct ServerStatus {
     pub written: Position,
     /// Whether commits here wait for an acknowledgement.
     pub semi_primary: bool,
-    /// Whether it acknowledges what it receives.
+    /// Whether it acknowledges the transactions that it receives.
     pub semi_replica: bool,
-    /// How many connected replicas acknowledge.
+    /// The number of connected semi-synchronous replicas.
     pub acknowledging: u32,
-    /// Commits that wait for an acknowledgement now.
     pub waiting: u32,
-    /// Acknowledged commits since it started.
+    /// Acknowledged commits since the server started.
     pub acknowledged: u64,
     /// How often semi-synchronous mode was turned off. `FLUSH STATUS` resets the count.
     pub fallbacks: u64,
@@ -61,7 +60,7 @@ pub struct ServerStatus {
     pub log: BinaryLog,
     /// The data directory has run out of blocks or inodes.
     pub out_of_space: bool,
-    /// A variable that the guarantee depends on does not have its required value.
+    /// A variable that the durability guarantee depends on does not have its required value.
     pub settings_changed: bool,
     /// A client that is not a member reads the binary log, and might acknowledge commits.
     pub foreign_replica: bool,
@@ -75,7 +74,6 @@ pub struct Source {
     pub io: bool,
     /// The applier (SQL thread) is running.
     pub sql: bool,
-    /// The last position received.
     pub received: Position,
     /// The source lacks the requested position (error 1236), because the logs differ or the source's was purged. Also
     /// set if this server has skipped writes.

@@ -17,12 +17,11 @@ pub struct Gtid {
     pub sequence: u64,
 }
 
-/// For each replication domain the last transaction, written as MariaDB writes it: `0-1-42,1-1-7`.
+/// The last transaction of each replication domain, in MariaDB's format: `0-1-42,1-1-7`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Position(BTreeMap<u32, Gtid>);
 
-/// The text is not a list of GTIDs.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a replication position: expected DOMAIN-SERVER-SEQUENCE, separated by commas")]
 pub struct ParsePositionError(String);
@@ -58,7 +57,6 @@ impl Position {
         self.0.get(&0).map_or(0, |gtid| gtid.sequence)
     }
 
-    /// Whether nothing was ever written.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -69,7 +67,6 @@ impl Position {
         other.0.iter().map(|(domain, other_gtid)| other_gtid.sequence.saturating_sub(own(domain))).sum()
     }
 
-    /// The domains with their last transactions.
     pub fn domains(&self) -> impl Iterator<Item = (u32, Gtid)> {
         self.0.iter().map(|(domain, gtid)| (*domain, *gtid))
     }
@@ -77,8 +74,8 @@ impl Position {
 
 impl fmt::Display for Position {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, (domain, Gtid { server, sequence })) in self.0.iter().enumerate() {
-            let comma = if place == 0 { "" } else { "," };
+        for (index, (domain, Gtid { server, sequence })) in self.0.iter().enumerate() {
+            let comma = if index == 0 { "" } else { "," };
             write!(f, "{comma}{domain}-{server}-{sequence}")?;
         }
         Ok(())
@@ -89,22 +86,24 @@ impl FromStr for Position {
     type Err = ParsePositionError;
 
     fn from_str(text: &str) -> Result<Self, ParsePositionError> {
-        let wrong = || ParsePositionError(text.to_owned());
+        let invalid = || ParsePositionError(text.to_owned());
         let mut domains = BTreeMap::new();
-        for one in text.split(',').map(str::trim).filter(|t| !t.is_empty()) {
-            let mut parts = one.split('-');
-            let mut next = || parts.next().ok_or_else(wrong);
+        for entry in text.split(',').map(str::trim).filter(|t| !t.is_empty()) {
+            let mut parts = entry.split('-');
+            let mut next = || parts.next().ok_or_else(invalid);
             let (domain, server, sequence) = (next()?, next()?, next()?);
-            let gtid =
-                Gtid { server: server.parse().map_err(|_| wrong())?, sequence: sequence.parse().map_err(|_| wrong())? };
+            let gtid = Gtid {
+                server: server.parse().map_err(|_| invalid())?,
+                sequence: sequence.parse().map_err(|_| invalid())?,
+            };
             if parts.next().is_some() {
-                return Err(wrong());
+                return Err(invalid());
             }
-            // `gtid_binlog_state` lists the last GTID of each server. The highest one counts.
-            let domain = domain.parse().map_err(|_| wrong())?;
-            let known = domains.entry(domain).or_insert(gtid);
-            if gtid.sequence > known.sequence {
-                *known = gtid;
+            // `gtid_binlog_state` lists the last GTID of each server. Keep the highest.
+            let domain = domain.parse().map_err(|_| invalid())?;
+            let highest = domains.entry(domain).or_insert(gtid);
+            if gtid.sequence > highest.sequence {
+                *highest = gtid;
             }
         }
         Ok(Self(domains))
@@ -134,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn positions_are_read_and_written_as_mariadb_does() {
+    fn positions_round_trip_in_mariadb_gtid_format() {
         for text in ["", "0-1-42", "0-1-42,7-3-1"] {
             assert_eq!(position(text).to_string(), text);
         }

@@ -70,7 +70,7 @@ pub struct Report {
     /// Its replication source.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
-    /// Whether it is receiving.
+    /// Whether its I/O thread is receiving from the source.
     pub io: bool,
     /// Whether its applier is running.
     pub sql: bool,
@@ -86,19 +86,19 @@ pub struct Report {
     /// The epoch of the promotion for which it has stopped receiving.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped_for: Option<u64>,
-    /// Whether it is about to be stopped.
+    /// Whether the host is about to be stopped.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub rests: bool,
     /// See [`crate::Source::rows_differ`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub rows_differ: bool,
-    /// See [`crate::Up::out_of_space`].
+    /// See [`crate::ServerStatus::out_of_space`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub out_of_space: bool,
     /// The last position received from the primary of `lineage`. Unlike `received`, it is kept while the server is down.
     #[serde(default, skip_serializing_if = "Position::is_empty")]
     pub watermark: Position,
-    /// The lease that this host holds. With it, the report is a heartbeat, and the host accepts challenges.
+    /// The terms of the lease that this host holds. If set, the report is a heartbeat, and the host accepts challenges.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leads: Option<LeaseTerms>,
     /// When the heartbeat was sent, on the holder's clock. Only differences within an epoch are meaningful.
@@ -133,12 +133,11 @@ pub struct EtcdFacts {
 }
 
 impl EtcdFacts {
-    /// The record's revision; 0 when there is none, as etcd compares.
+    /// The record's revision, or 0 if it is missing, as in etcd comparisons.
     pub fn record_revision(&self) -> u64 {
         self.record.as_ref().map_or(0, |(_, revision)| *revision)
     }
 
-    /// The record itself.
     pub fn current_record(&self) -> Option<&Record> {
         self.record.as_ref().map(|(record, _)| record)
     }
@@ -148,14 +147,13 @@ impl EtcdFacts {
         self.reports.get(host).map_or(0, |(_, revision)| *revision)
     }
 
-    /// A host's report.
     pub fn report(&self, host: &str) -> Option<&Report> {
         self.reports.get(host).map(|(report, _)| report)
     }
 }
 
 impl Record {
-    /// The member entry of a host.
+    /// The host's entry among the synchronous replicas.
     pub fn member(&self, host: &str) -> Option<&Member> {
         self.sync.iter().find(|m| m.host == host)
     }

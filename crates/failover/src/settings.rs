@@ -6,19 +6,19 @@ use serde::{Deserialize, Serialize};
 
 use crate::LeaseTerms;
 
-/// One host's settings.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Settings {
     /// This host.
     pub me: String,
-    /// All database hosts, this one included, in the order of the file: earlier ones are preferred as synchronous.
+    /// All database hosts, including this one, in cluster file order. Earlier ones are preferred as synchronous
+    /// replicas.
     pub hosts: Vec<String>,
     pub timing: Timing,
     pub on_replica_loss: OnReplicaLoss,
 }
 
-/// What happens to writes when no synchronous replica is left.
+/// The policy for writes when no synchronous replica is left.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum OnReplicaLoss {
@@ -43,7 +43,7 @@ pub struct Timing {
     /// How long commits may wait without progress, or the synchronous replica may be disconnected, before that replica
     /// counts as lost.
     pub patience: Duration,
-    /// The unit of the limits for an unresponsive server. A primary that can be replaced is killed after twice this.
+    /// The base timeout for an unresponsive server. A primary that can be replaced is killed after twice this.
     pub silence: Duration,
     /// How long the last primary waits before it reacquires the lease if a replica is eligible too, because the replica
     /// is ready sooner.
@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lease_is_overdue_well_before_it_ends_and_not_between_two_renewals() {
+    fn a_lease_is_overdue_only_after_a_missed_renewal() {
         for timing in [Timing::SAFE, Timing::FAST] {
             let after = |sent: Duration| timing.overdue(timing.fence, sent);
             assert!(!after(Duration::ZERO) && !after(timing.renew * 3 / 2));

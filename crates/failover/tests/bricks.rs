@@ -8,7 +8,7 @@ use rand::{RngExt, SeedableRng};
 struct Set {
     bricks: Vec<Brick>,
     offline: Vec<usize>,
-    /// The places that were refilled, and whether their old files may be deleted.
+    /// The indexes of the refilled bricks, and whether their old files may be deleted.
     refilled: Vec<(usize, bool)>,
 }
 
@@ -49,7 +49,7 @@ impl Set {
         self.bricks[place] = view.own;
     }
 
-    /// Returns the places that serve afterwards.
+    /// Returns the indexes of the bricks that serve afterwards.
     fn run(&mut self) -> Vec<usize> {
         let online: Vec<_> = (0..self.bricks.len()).filter(|place| !self.offline.contains(place)).collect();
         for round in 0..12 {
@@ -83,7 +83,7 @@ fn crashes_and_partitions_never_exclude_a_brick() {
 }
 
 #[test]
-fn a_restored_brick_is_refilled_each_time_with_or_without_its_memory() {
+fn a_brick_restored_from_a_disk_or_memory_snapshot_is_always_refilled() {
     for (place, serving) in [(0, false), (0, true), (2, false), (2, true)] {
         let mut set = Set::new(3, true);
         let snapshot = Brick { serving, ..set.bricks[place].clone() };
@@ -99,7 +99,7 @@ fn a_restored_brick_is_refilled_each_time_with_or_without_its_memory() {
 }
 
 #[test]
-fn a_brick_without_peers_waits() {
+fn a_rolled_back_brick_waits_for_unreachable_peers() {
     let mut set = Set::new(3, false);
     set.roll_back(&[0]);
     set.offline = vec![1, 2];
@@ -116,7 +116,7 @@ fn two_restored_bricks_do_not_outvote_the_current_one() {
 }
 
 #[test]
-fn a_set_restored_from_snapshots_of_different_ages_continues_from_its_newest_data() {
+fn snapshots_of_different_ages_recover_to_the_newest_data() {
     for (arbiter, ages) in [false, true].into_iter().flat_map(|a| (0..27).map(move |n| (a, [n % 3, n / 3 % 3, n / 9])))
     {
         let mut set = Set::new(3, arbiter);
@@ -133,7 +133,7 @@ fn a_set_restored_from_snapshots_of_different_ages_continues_from_its_newest_dat
 }
 
 #[test]
-fn the_operator_decides_when_no_complete_copy_remains() {
+fn recovery_is_manual_if_no_complete_copy_remains() {
     for (restored, blamed) in [(&[0, 1][..], None), (&[0], Some(1))] {
         let mut set = Set::new(3, true);
         set.roll_back(restored);
@@ -146,7 +146,7 @@ fn the_operator_decides_when_no_complete_copy_remains() {
 }
 
 #[test]
-fn neither_side_of_a_fork_is_overwritten() {
+fn neither_side_of_a_split_brain_is_overwritten() {
     let mut set = Set::new(3, false);
     set.roll_back(&[0, 1]);
     set.offline = vec![2];
@@ -159,7 +159,7 @@ fn neither_side_of_a_fork_is_overwritten() {
 }
 
 #[test]
-fn a_replaced_brick_does_not_take_its_place_back() {
+fn a_replaced_brick_cannot_rejoin_the_replica_set() {
     let mut set = Set::new(3, false);
     let old = std::mem::take(&mut set.bricks[0].ledger);
     set.bricks[0].ledger.incarnation.generation = 1;
@@ -181,20 +181,28 @@ fn a_snapshot_from_a_release_without_ledgers_is_detected() {
 }
 
 #[test]
-fn only_an_intact_arbiter_can_refute_blame() {
+fn only_an_intact_arbiter_can_refute_a_pending_heal_marker() {
     let mut healthy = Set::new(3, true);
     let (witness, snapshot) = (healthy.bricks[2].ledger.incarnation, healthy.bricks[2].ledger.clone());
     healthy.run();
-    let verdict = |change: &dyn Fn(&mut Set)| {
+    let wrongly_blamed_after = |change: &dyn Fn(&mut Set)| {
         let mut set = healthy.clone();
         change(&mut set);
         set.view(0).wrongly_blamed(witness)
     };
-    assert_eq!(verdict(&|set| set.bricks[2].blames = [0].into()), Some(1));
-    assert_eq!(verdict(&|set| set.bricks[2].blames = [0, 1].into()), None, "the write was acknowledged");
-    assert_eq!(verdict(&|set| set.offline = vec![2]), None, "the arbiter is unreachable");
-    assert_eq!(verdict(&|set| set.bricks[1].serving = false), None, "the other copy is stopped");
-    assert_eq!(verdict(&|set| set.bricks[2].ledger = snapshot.clone()), None, "the arbiter was rolled back");
-    assert_eq!(verdict(&|set| set.bricks[2].ledger.incarnation.generation = 1), None, "the arbiter was replaced");
+    assert_eq!(wrongly_blamed_after(&|set| set.bricks[2].blames = [0].into()), Some(1));
+    assert_eq!(wrongly_blamed_after(&|set| set.bricks[2].blames = [0, 1].into()), None, "the write was acknowledged");
+    assert_eq!(wrongly_blamed_after(&|set| set.offline = vec![2]), None, "the arbiter is unreachable");
+    assert_eq!(wrongly_blamed_after(&|set| set.bricks[1].serving = false), None, "the other copy is stopped");
+    assert_eq!(
+        wrongly_blamed_after(&|set| set.bricks[2].ledger = snapshot.clone()),
+        None,
+        "the arbiter was rolled back"
+    );
+    assert_eq!(
+        wrongly_blamed_after(&|set| set.bricks[2].ledger.incarnation.generation = 1),
+        None,
+        "the arbiter was replaced"
+    );
     assert_eq!(Set::new(3, false).view(0).wrongly_blamed(witness), None, "the set has no arbiter");
 }

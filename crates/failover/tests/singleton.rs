@@ -43,9 +43,9 @@ impl Etcd {
 struct Host {
     keeper: LeaseController,
     clock: Duration,
-    /// With the revision of the lease under which it was started.
+    /// If the server runs, the revision of the lease under which it was started.
     server: Option<u64>,
-    /// A pending order, with the records and the term at the time of the decision.
+    /// A pending action, with the records and the term at the time of the decision.
     order: Option<(Order, Option<Records>, u64)>,
     /// The hosts that its brick rejects. This survives a reboot.
     refuses: BTreeSet<String>,
@@ -87,12 +87,12 @@ impl World {
     }
 
     /// A partition affects only etcd and not the bricks, which is the worst case.
-    fn can_write(&self, at: usize) -> bool {
-        self.hosts.iter().filter(|brick| !brick.refuses.contains(HOSTS[at])).count() >= 2
+    fn can_write(&self, index: usize) -> bool {
+        self.hosts.iter().filter(|brick| !brick.refuses.contains(HOSTS[index])).count() >= 2
     }
 
-    fn observe(&mut self, at: usize) {
-        let (storage, host) = (self.can_write(at), &mut self.hosts[at]);
+    fn observe(&mut self, index: usize) {
+        let (storage, host) = (self.can_write(index), &mut self.hosts[index]);
         let records = (!host.cut).then(|| self.etcd.read());
         let holds = records.as_ref().is_some_and(|records| records.holder.is_some());
         if holds && host.keeper.term().is_some_and(|term| term.lease == self.etcd.lease.0) {
@@ -116,11 +116,11 @@ impl World {
         host.order = order.map(|order| (order, records, host.keeper.term().map_or(0, |term| term.revision)));
     }
 
-    fn act(&mut self, at: usize, (order, seen, term): (Order, Option<Records>, u64)) {
-        let (host, etcd, name) = (&mut self.hosts[at], &mut self.etcd, HOSTS[at]);
-        let now = etcd.read();
+    fn act(&mut self, index: usize, (order, seen, term): (Order, Option<Records>, u64)) {
+        let (host, etcd, name) = (&mut self.hosts[index], &mut self.etcd, HOSTS[index]);
+        let current = etcd.read();
         match order {
-            Order::Claim if !host.cut && now.holder.is_none() => {
+            Order::Claim if !host.cut && current.holder.is_none() => {
                 etcd.put(Key::Runs(name), "");
                 etcd.put(Key::Lease, name);
                 etcd.lease = (etcd.revision, self.now + LEASE_TTL);
@@ -128,10 +128,10 @@ impl World {
             }
             Order::Start => (host.server, self.latest) = (Some(term), self.latest.max(term)),
             Order::Stop | Order::Kill => host.server = None,
-            Order::PublishServing if !host.cut && now.is_held_by(name) => etcd.put(Key::Serves, ""),
-            Order::Release if !host.cut && seen.is_some_and(|seen| seen.runs.get(name) == now.runs.get(name)) => {
+            Order::PublishServing if !host.cut && current.is_held_by(name) => etcd.put(Key::Serves, ""),
+            Order::Release if !host.cut && seen.is_some_and(|seen| seen.runs.get(name) == current.runs.get(name)) => {
                 let all = [Key::Runs(name), Key::Lease, Key::Serves];
-                etcd.delete(if now.is_held_by(name) { &all } else { &all[..1] });
+                etcd.delete(if current.is_held_by(name) { &all } else { &all[..1] });
             }
             Order::Exit => {
                 (host.keeper, host.ending) = (LeaseController::new(name, STOP, host.keeper.term(), host.clock), None)
@@ -140,11 +140,11 @@ impl World {
         }
     }
 
-    fn fence(&mut self, at: usize) {
+    fn fence(&mut self, index: usize) {
         let (records, revision) = (self.etcd.read(), self.etcd.revision);
-        self.hosts[at].refuses = records.to_fence().map(|(host, _)| host.clone()).collect();
-        if records.awaits_confirmation(HOSTS[at]) {
-            self.etcd.put(Key::Fenced(HOSTS[at]), &revision.to_string());
+        self.hosts[index].refuses = records.to_fence().map(|(host, _)| host.clone()).collect();
+        if records.awaits_confirmation(HOSTS[index]) {
+            self.etcd.put(Key::Fenced(HOSTS[index]), &revision.to_string());
         }
     }
 
@@ -155,20 +155,21 @@ impl World {
         if self.now >= self.etcd.lease.1 {
             self.etcd.delete(&[Key::Lease, Key::Serves]);
         }
-        for (at, fences) in fences.into_iter().enumerate() {
-            if self.hosts[at].frozen {
+        for (index, fences) in fences.into_iter().enumerate() {
+            if self.hosts[index].frozen {
                 continue;
             }
-            self.hosts[at].clock += TICK;
-            match self.hosts[at].order.take() {
-                Some(order) => self.act(at, order),
-                None => self.observe(at),
+            self.hosts[index].clock += TICK;
+            match self.hosts[index].order.take() {
+                Some(order) => self.act(index, order),
+                None => self.observe(index),
             }
-            if fences && !self.hosts[at].cut {
-                self.fence(at);
+            if fences && !self.hosts[index].cut {
+                self.fence(index);
             }
         }
-        (0..HOSTS.len()).all(|at| self.hosts[at].server.is_none_or(|term| term == self.latest || !self.can_write(at)))
+        (0..HOSTS.len())
+            .all(|index| self.hosts[index].server.is_none_or(|term| term == self.latest || !self.can_write(index)))
     }
 
     fn pass(&mut self, seconds: u32) {
@@ -184,8 +185,8 @@ impl World {
     fn survives_random_faults(&mut self, seed: u64) -> bool {
         let mut rng = StdRng::seed_from_u64(seed);
         (0..2000).all(|_| {
-            let at = rng.random_range(0..HOSTS.len());
-            let host = &mut self.hosts[at];
+            let index = rng.random_range(0..HOSTS.len());
+            let host = &mut self.hosts[index];
             match rng.random_range(0..120) {
                 0 | 1 => host.frozen ^= true,
                 2 | 3 => host.cut ^= true,
@@ -195,7 +196,7 @@ impl World {
                 7 => host.ending = Some(ControllerStop::Stop),
                 8 => {
                     (host.server, host.order, host.keeper) =
-                        (None, None, LeaseController::new(HOSTS[at], STOP, None, host.clock))
+                        (None, None, LeaseController::new(HOSTS[index], STOP, None, host.clock))
                 }
                 _ => {}
             }
@@ -205,7 +206,7 @@ impl World {
 }
 
 #[test]
-fn a_former_server_never_writes_after_the_next_one_has_started_and_one_serves_in_the_end() {
+fn random_faults_cause_no_split_brain_and_the_service_recovers() {
     for seed in 0..300 {
         let mut world = World::new(2);
         assert!(world.survives_random_faults(seed), "seed {seed}");
@@ -238,15 +239,15 @@ fn a_frozen_holder_is_replaced_within_its_lease_and_two_seconds() {
 fn a_restart_keeps_the_service_and_a_stop_moves_it_without_fencing() {
     let mut world = World::new(2);
     world.pass(2);
-    for (ending, then) in [(ControllerStop::Restart, "a"), (ControllerStop::Stop, "b")] {
-        world.hosts[0].ending = Some(ending);
+    for (reason, expected) in [(ControllerStop::Restart, "a"), (ControllerStop::Stop, "b")] {
+        world.hosts[0].ending = Some(reason);
         world.pass(3);
-        assert_eq!((world.serving(), world.etcd.read().fenced.len()), (vec![then], 0));
+        assert_eq!((world.serving(), world.etcd.read().fenced.len()), (vec![expected], 0));
     }
 }
 
 #[test]
-fn a_host_in_maintenance_serves_only_where_no_other_one_can() {
+fn a_host_in_maintenance_serves_only_as_a_last_resort() {
     let mut world = World::new(2);
     world.pass(2);
     world.hosts[0].maintenance = true;
@@ -260,7 +261,7 @@ fn a_host_in_maintenance_serves_only_where_no_other_one_can() {
 }
 
 #[test]
-fn a_host_without_its_service_link_hands_over_and_does_not_claim() {
+fn an_isolated_host_releases_the_lease_and_does_not_claim_it() {
     let mut world = World::new(2);
     world.pass(2);
     (world.hosts[0].isolated, world.hosts[1].isolated) = (true, true);
@@ -272,7 +273,7 @@ fn a_host_without_its_service_link_hands_over_and_does_not_claim() {
 }
 
 #[test]
-fn no_host_counts_as_a_standby_for_a_server_that_works_nowhere() {
+fn no_host_reports_standby_if_the_server_fails_on_all_hosts() {
     let mut world = World::new(2);
     world.hosts.iter_mut().for_each(|host| host.broken = true);
     world.pass(31);

@@ -9,11 +9,11 @@ use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
 
-/// For the unpacked files of a chart.
+/// The size limit for a chart's unpacked files.
 pub const MAX_BYTES: u64 = 64 << 20;
 pub const MARKER: &str = "Chart.yaml";
 
-/// By their paths relative to the chart's directory.
+/// File contents, keyed by their paths relative to the chart's directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChartFiles(pub BTreeMap<PathBuf, Vec<u8>>);
 
@@ -37,7 +37,7 @@ fn safe_relative_path(path: &Path) -> Option<PathBuf> {
 }
 
 impl ChartFiles {
-    /// Takes the chart whose path ends with `directory`, or else the outermost one.
+    /// Extracts the chart whose path ends with `directory`, or else the outermost one.
     pub fn unpack(archive: &[u8], directory: Option<&str>) -> io::Result<Self> {
         let (mut files, mut bytes) = (BTreeMap::new(), 0_u64);
         for entry in tar::Archive::new(GzDecoder::new(archive)).entries().map_err(damaged)? {
@@ -114,14 +114,14 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn no_entry_leaves_the_directory() {
+    fn path_traversal_in_archive_entries_is_rejected() {
         for (path, expected) in [("./a/b", Some("a/b")), ("a/../../b", None), ("/etc/passwd", None)] {
             assert_eq!(safe_relative_path(Path::new(path)), expected.map(PathBuf::from));
         }
     }
 
     #[test]
-    fn an_archive_has_the_digest_of_its_files() {
+    fn the_digest_survives_packing_and_depends_on_file_paths() {
         let chart = files(&["Chart.yaml", "templates/a.yaml"]);
         assert_eq!(ChartFiles::unpack(&chart.pack().unwrap(), None).unwrap().digest(), chart.digest());
         assert_ne!(files(&["Chart.yaml", "templates/b.yaml"]).digest(), chart.digest());

@@ -14,7 +14,7 @@ const NEVER_SECRET: [&str; 4] = ["true", "false", "null", "none"];
 const YAML_INDICATORS: [char; 9] = ['*', '&', '!', '{', '}', '[', ']', '"', '\''];
 /// The start of a long error names the template or the object, and its end names the cause.
 const EXCERPT_LENGTH: usize = 500;
-/// Quorate has no such flag.
+/// The start of a hint that is dropped, because Quorate has no such flag.
 const HELM_ADVICE: &str = "Use --debug flag";
 
 /// The values that an error must not show.
@@ -32,7 +32,8 @@ fn number_forms(number: f64) -> [String; 3] {
 }
 
 impl Secrets {
-    /// Hides the strings and numbers in `value`, whose key is `path`. A short one is hidden only if its key suggests a secret.
+    /// Marks the strings and numbers in `value`, whose key is `path`, for redaction. A short one is redacted only if
+    /// its key suggests a secret.
     pub fn add(&mut self, path: &str, value: &Value) {
         let mut leaves = BTreeMap::new();
         flatten(path, value, &mut leaves);
@@ -65,7 +66,7 @@ impl Secrets {
     pub fn quote(&self, stderr: &str) -> String {
         let start = stderr.lines().position(|line| line.starts_with("Error: ")).unwrap_or(0);
         let lines: Vec<_> = stderr.lines().skip(start).filter(|line| !line.starts_with(HELM_ADVICE)).collect();
-        // Before the text is reflowed or cut, after which a secret would no longer match.
+        // Redact first: a secret would no longer match after the text is reflowed or truncated.
         let text = self.0.redact(&lines.join("\n"));
         let words = text.split(|c: char| c.is_whitespace() || c.is_control()).filter(|word| !word.is_empty());
         let line: Vec<char> = words.collect::<Vec<_>>().join(" ").chars().collect();
@@ -91,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn secrets_are_hidden_in_the_forms_that_helm_prints() {
+    fn secrets_are_redacted_in_every_form_that_helm_prints() {
         for (values, stderr, expected) in [
             (json!("a\"b\\c<d>&"), r#"got "a\"b\\c\u003cd\u003e\u0026""#, r##"got "#""##),
             (json!("line-one\nl-two"), "m: |-\n  line-one\n  l-two\n", "m: |- # #"),
@@ -108,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn harmless_values_and_the_names_of_templates_stay_readable() {
+    fn harmless_values_and_template_names_are_not_redacted() {
         let values = json!({ "replicas": 13, "mode": "on", "debug": "true", "tls": false, "name": "", "list": [] });
         for stderr in [
             "Error: YAML parse error on c/templates/secret.yaml: line 13: got true, want false",

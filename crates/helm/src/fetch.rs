@@ -1,4 +1,4 @@
-//! Downloads a chart, and accepts it only if a checksum confirms it.
+//! Downloads a chart and verifies its checksum.
 
 use std::io::{self, Read};
 
@@ -7,7 +7,7 @@ use wire::platform::{Chart, Source};
 
 use crate::archive::ChartFiles;
 
-/// For an archive and for a repository's index.
+/// The download size limit for an archive and for a repository's index.
 const MAX_BYTES: u64 = 32 << 20;
 
 /// Opens a URL.
@@ -124,22 +124,22 @@ mod tests {
             };
             Ok(Box::new(io::Cursor::new(bytes)))
         };
-        let listed =
+        let repository_source =
             |version: &str| Source::Repository { url: "https://r".into(), name: "web".into(), version: version.into() };
-        let at = |name: &str| Source::Archive { url: format!("https://r/{name}.tgz") };
+        let archive_source = |name: &str| Source::Archive { url: format!("https://r/{name}.tgz") };
         let digest = chart.digest();
         for (source, sha256, contents, expected) in [
-            (listed("1.0.0"), None, None, "ok"),
-            (listed("1.0.0"), Some(&bad), None, "chart-pin-mismatch"),
-            (listed("2.0.0"), None, None, "chart-mismatch"),
-            (listed("3.0.0"), None, None, "chart-unverified"),
-            (listed("4.0.0"), None, None, "chart-not-listed"),
-            (at("a"), None, None, "chart-unverified"),
-            (at("a"), Some(&good), Some(&bad), "ok"),
-            (at("a"), None, Some(&digest), "ok"),
-            (at("a"), None, Some(&bad), "chart-mismatch"),
-            (at("b"), None, None, "ok"),
-            (at("c"), Some(&good), None, "chart-download"),
+            (repository_source("1.0.0"), None, None, "ok"),
+            (repository_source("1.0.0"), Some(&bad), None, "chart-pin-mismatch"),
+            (repository_source("2.0.0"), None, None, "chart-mismatch"),
+            (repository_source("3.0.0"), None, None, "chart-unverified"),
+            (repository_source("4.0.0"), None, None, "chart-not-listed"),
+            (archive_source("a"), None, None, "chart-unverified"),
+            (archive_source("a"), Some(&good), Some(&bad), "ok"),
+            (archive_source("a"), None, Some(&digest), "ok"),
+            (archive_source("a"), None, Some(&bad), "chart-mismatch"),
+            (archive_source("b"), None, None, "ok"),
+            (archive_source("c"), Some(&good), None, "chart-download"),
         ] {
             let (sha256, contents) = (sha256.cloned(), contents.cloned());
             let chart = Chart { source, directory: None, sha256, contents, version: None };
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn oversized_charts_have_messages_of_their_own() {
+    fn oversized_downloads_and_archives_have_distinct_errors() {
         let endless = |_: &str| -> io::Result<Box<dyn Read>> { Ok(Box::new(io::repeat(0))) };
         assert_eq!(download("https://r/a.tgz", &endless).unwrap_err().code, "chart-download-large");
 

@@ -1,4 +1,4 @@
-//! Helm charts and the objects that they render. Hosts use this to install a platform, and `bundle create` to find its images.
+//! Helm charts and their rendered objects. Hosts use this to install a platform, and `bundle create` to find images.
 //!
 //! Callers run Helm and open URLs themselves.
 

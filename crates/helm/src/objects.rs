@@ -17,7 +17,7 @@ pub struct Object {
     pub value: Value,
     /// The original text, unless the object was patched.
     text: Option<String>,
-    /// The chart's file, as the output of `helm template` names it.
+    /// The path of its source file in the chart, from the output of `helm template`.
     source: String,
 }
 
@@ -30,7 +30,8 @@ impl Object {
         self.value["metadata"]["annotations"][HOOK].as_str()
     }
 
-    /// Whether it is a hook of one of these kinds. Helm deletes and recreates a hook, and with it everything that it owns.
+    /// Whether it is a hook with one of these Kubernetes kinds. Helm deletes and recreates hooks and the objects they
+    /// own.
     pub fn is_hook_of(&self, kinds: &[&str]) -> bool {
         self.hooks().is_some() && kinds.contains(&self.kind()) && self.is_installed()
     }
@@ -45,7 +46,7 @@ impl Object {
         self.source.contains("crds/") && !self.source.contains("/templates/")
     }
 
-    /// The object for `kubectl apply`.
+    /// A copy of the object for `kubectl apply`.
     pub fn without_helm_annotations(&self) -> Value {
         let mut value = self.value.clone();
         if let Some(Value::Object(annotations)) = value.pointer_mut("/metadata/annotations") {
@@ -67,7 +68,7 @@ pub fn parse_and_patch(text: &str, patches: &[Patch]) -> Result<Vec<Object>, Not
     let mut scanned = 0;
     for document in ManifestObject::split("", text).map_err(invalid)? {
         let value = model::parse_foreign_yaml(&document.text).map_err(|line| invalid(document.line + line - 1))?;
-        // A file of `crds` is named only once, however many documents it has.
+        // A file in `crds` has only one `# Source:` line, however many documents it contains.
         source = sources[scanned..document.line].iter().rev().find_map(|it| *it).unwrap_or(source);
         scanned = document.line;
         let object = |value, text| Object { value, text, source: source.to_owned() };
@@ -114,7 +115,6 @@ pub fn stream<'o>(objects: impl IntoIterator<Item = &'o Object>) -> String {
     objects.into_iter().map(document).collect()
 }
 
-/// The images of the containers in these objects.
 pub fn container_images<'v>(objects: impl IntoIterator<Item = &'v Value>) -> BTreeSet<String> {
     let (mut pending, mut images) = (Vec::from_iter(objects), BTreeSet::new());
     while let Some(value) = pending.pop() {
@@ -165,7 +165,7 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
     }
 
     #[test]
-    fn a_patch_changes_only_its_object_and_keeps_the_meaning_of_yaml_1_1() {
+    fn a_patch_changes_only_its_target_and_preserves_yaml_1_1_scalars() {
         let objects = parse_and_patch(RENDERED, &patch("main")).unwrap();
         assert_eq!(objects[1].value["spec"], json!({ "mode": 420, "enabled": true, "pin": "0644", "replicas": 2 }));
         let text = stream(&objects);
@@ -175,7 +175,7 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
     }
 
     #[test]
-    fn a_patch_without_an_object_is_refused_with_the_existing_names_or_kinds() {
+    fn an_unmatched_required_patch_fails_and_lists_existing_names_or_kinds() {
         let (objects, mut patches) = (parse_and_patch(RENDERED, &[]).unwrap(), patch("mian"));
         let refusal = require_matches(&objects, &patches).unwrap_err();
         assert_eq!(refusal.to_string(), "chart-patch-no-name kind=Site name=mian names=main");
@@ -185,7 +185,7 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
     }
 
     #[test]
-    fn tests_are_not_installed_and_hooks_lose_their_annotations() {
+    fn test_hooks_are_not_installed_and_hook_annotations_are_stripped() {
         let objects = parse_and_patch(RENDERED, &[]).unwrap();
         assert_eq!(objects.iter().map(|it| it.is_hook_of(&["Pod", "Site"])).collect::<Vec<_>>(), [false, true]);
         assert_eq!(objects[1].without_helm_annotations()["metadata"]["annotations"], json!({ "a": "b" }));
@@ -209,7 +209,7 @@ spec: { mode: 0644, enabled: yes, pin: '0644', gone: 1, template: { initContaine
     }
 
     #[test]
-    fn short_image_names_are_completed() {
+    fn short_image_names_are_fully_qualified() {
         for (image, expected) in [
             ("busybox", "docker.io/library/busybox:latest"),
             ("docker.io/busybox:1", "docker.io/library/busybox:1"),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-/// Merges like several `--values` flags. A `null` stays, because Helm takes it as the removal of the chart's default.
+/// Merges like several `--values` flags. A `null` is kept, because Helm uses it to remove the chart's default.
 pub fn overlay(base: &mut Value, top: &Value) {
     match (base, top) {
         (Value::Object(base), Value::Object(top)) => {

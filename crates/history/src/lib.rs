@@ -1,7 +1,7 @@
 //! The cluster's history. No I/O.
 //!
-//! [`record`] runs in the agents and decides what to write. [`read`] runs on the operator's machine and derives one
-//! timeline from the records of all hosts. The design is described in `docs/design/history.md`.
+//! [`record`] runs in the agents and selects the events to write. [`read`] runs on the operator's machine and derives
+//! one timeline from the records of all hosts. The design is described in `docs/design/history.md`.
 
 pub mod protocol;
 pub mod read;
@@ -15,7 +15,7 @@ pub const COMMITS_BLOCKED: &str = "commits-blocked";
 pub const FAILOVER_PAUSED: &str = "failover-paused";
 /// The component under which a host's impaired link is recorded.
 const NETWORK: &str = "network";
-/// A heartbeat per second cannot distinguish a shorter interruption of writes from a late heartbeat.
+/// The shortest recorded write stall. With one heartbeat per second, a shorter one looks like a late heartbeat.
 const MIN_STALL_MS: i64 = 2000;
 /// A recorder confirms a stopped agent within this time. It first waits ten seconds for a restart.
 const AGENT_DETECTION_MS: i64 = 15_000;

@@ -1,4 +1,4 @@
-//! The requests of recorders and consoles to an agent, over mutual TLS on its port. None of them changes the history.
+//! Requests from recorders and consoles to an agent, over mutual TLS on its port. None of them changes the history.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -13,11 +13,12 @@ use crate::record::Snapshot;
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Request {
-    /// Answered with a [`Status`]. `time_ms` is the recorder's cluster time, and `known` a snapshot's fingerprint.
+    /// Answered with a [`Status`]. `time_ms` is the recorder's cluster time, and `known` is the fingerprint of the
+    /// snapshot that it already has.
     Status {
         time_ms: Option<i64>,
         known: Option<u64>,
-        /// Both sides keep the newer list, so a host learns of the changes that it has missed.
+        /// Both sides keep the newer maintenance list, so a host receives the changes that it missed.
         #[serde(default)]
         maintenance: Maintenance,
     },
@@ -26,7 +27,7 @@ pub enum Request {
     Hours {
         day: i64,
     },
-    /// Answered with text.
+    /// Answered with the hour's history lines, except those with these IDs.
     Lines {
         hour: i64,
         except: HashSet<u64>,
@@ -48,7 +49,7 @@ pub struct Status {
     pub log: Digest,
     /// `None` while the agent is starting.
     pub fingerprint: Option<u64>,
-    /// Unless the recorder has it.
+    /// `None` if the recorder already has it.
     pub snapshot: Option<Snapshot>,
     /// Whether its database is the writer. A starting agent knows this before it has a snapshot.
     #[serde(default)]
@@ -57,7 +58,7 @@ pub struct Status {
     pub maintenance: Maintenance,
 }
 
-/// What a console needs from one agent.
+/// One agent's state, as a console requests it.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Overview {
@@ -67,10 +68,10 @@ pub struct Overview {
     /// `None` while the agent is starting.
     pub snapshot: Option<Snapshot>,
     pub maintenance: Maintenance,
-    /// Only of a recorder: its probes of the endpoints, and until when its latest view holds.
+    /// Recorders only: the results of the endpoint probes, and the time until which the latest view is valid.
     pub as_client: Vec<ProbeReport>,
     pub observed_until_ms: Option<i64>,
-    /// Only of a recorder.
+    /// Recorders only.
     #[serde(default)]
     pub applied: Option<Revision>,
 }
@@ -83,7 +84,7 @@ pub struct Revision {
     pub hosts: u64,
 }
 
-/// Of the hosts' names, addresses and roles, in any order. It must be the same in every release.
+/// A digest of the hosts' names, addresses and roles, independent of their order. It must be the same in every release.
 pub fn hosts_digest(cluster: &Cluster) -> u64 {
     let line = |host: &Host| {
         let roles: BTreeSet<_> = host.roles.iter().map(|role| role.word()).collect();

@@ -6,7 +6,7 @@ use wire::backup::SchemaUsers;
 
 use super::live;
 
-/// The live schemas that have tables.
+/// The users of each live schema that has tables.
 pub(super) fn by_schema() -> Result<SchemaUsers, Error> {
     let mut session = live::session()?;
     let schemas: Vec<String> = session.rows(&format!(
@@ -18,8 +18,8 @@ pub(super) fn by_schema() -> Result<SchemaUsers, Error> {
         session.rows("SELECT Db, User FROM mysql.db WHERE User <> '' AND Host <> ''")?;
     let with_users = |schema: String| {
         // A grant may escape the underscores in the name.
-        let of_schema = grants.iter().filter(|(pattern, _)| pattern.replace('\\', "") == schema);
-        let users = of_schema.map(|(_, user)| user.clone()).collect();
+        let schema_grants = grants.iter().filter(|(pattern, _)| pattern.replace('\\', "") == schema);
+        let users = schema_grants.map(|(_, user)| user.clone()).collect();
         (schema, users)
     };
     Ok(schemas.into_iter().map(with_users).collect())

@@ -1,4 +1,4 @@
-//! Adapts the restored server's schemas before they are copied, and reports what the operator should know of them.
+//! Adapts the restored server's schemas before they are copied, and returns warnings for the operator.
 
 use std::collections::BTreeSet;
 
@@ -16,11 +16,12 @@ fn note_with_names(note: Note, schema: &str, names: &[String]) -> Option<Note> {
 }
 
 /// Drops the triggers that cannot be created any more. They would fail the restore after the swap.
-pub(super) fn drop_broken_triggers(server: &mut Session, place: &SchemaScope<'_>) -> Result<Option<Note>, Error> {
-    Ok(note_with_names(Note::new("restore-triggers-left-out"), place.schema, &Code::rehearse_triggers(server, place)?))
+pub(super) fn drop_broken_triggers(server: &mut Session, scope: &SchemaScope<'_>) -> Result<Option<Note>, Error> {
+    Ok(note_with_names(Note::new("restore-triggers-left-out"), scope.schema, &Code::rehearse_triggers(server, scope)?))
 }
 
-/// Separates a copy from the live data: its rows must not keep clients from deleting the rows of other schemas.
+/// Drops a renamed copy's foreign keys to other schemas, which would block deletes there. Also reports triggers and
+/// routines that refer to the original schema.
 pub(super) fn detach(server: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Note>, Error> {
     let mut keys = Key::of_tables(server, schema, tables)?;
     keys.retain(|key| key.to_schema != key.schema);
@@ -32,8 +33,8 @@ pub(super) fn detach(server: &mut Session, schema: &str, tables: &[String]) -> R
          SELECT routine_name, routine_definition FROM information_schema.routines WHERE routine_schema = {0}",
         literal(schema)
     ))?;
-    let names_schema = |body: &String| rename_schemas(body, |name| (name == schema).then(String::new)) != *body;
-    let programs = bodies.into_iter().filter(|(_, body)| body.as_ref().is_some_and(names_schema));
+    let refers_to_schema = |body: &String| rename_schemas(body, |name| (name == schema).then(String::new)) != *body;
+    let programs = bodies.into_iter().filter(|(_, body)| body.as_ref().is_some_and(refers_to_schema));
     let programs: Vec<_> = programs.map(|(name, _)| name).collect();
     let notes = [
         note_with_names(Note::new("restore-keys-left-out"), schema, &keys),
@@ -49,10 +50,10 @@ pub(super) fn advance_sequences(server: &mut Session, schema: &str) -> Result<Op
          AND column_default LIKE 'nextval(%'",
         literal(schema)
     ))?;
-    let (own, mut advanced) = (format!("{}.", quote(schema)), BTreeSet::new());
+    let (schema_prefix, mut advanced) = (format!("{}.", quote(schema)), BTreeSet::new());
     for table in tables {
         let lagging = sequences::lagging(server, schema, &table)?;
-        for lagging in lagging.into_iter().filter(|lagging| lagging.sequence.starts_with(&own)) {
+        for lagging in lagging.into_iter().filter(|lagging| lagging.sequence.starts_with(&schema_prefix)) {
             server.change(&lagging.repair())?;
             advanced.insert(lagging.sequence);
         }
@@ -60,7 +61,7 @@ pub(super) fn advance_sequences(server: &mut Session, schema: &str) -> Result<Op
     Ok(note_with_names(Note::new("restore-sequences-advanced"), schema, &Vec::from_iter(advanced)))
 }
 
-/// Names the definers of restored objects that the live server lacks. Such objects fail when they are used.
+/// Reports the definers of restored objects that the live server lacks. Such objects fail when they are used.
 pub(super) fn missing_definers(
     server: &mut Session,
     live: &mut Session,

@@ -48,7 +48,7 @@ pub(super) fn catch_up() -> Result<Completeness, Error> {
         // The canary row would wait for Galera's queue too, but a read-only member writes none.
         session.change("SET SESSION wsrep_sync_wait = 1")?;
         session.first::<u8>("SELECT 1")?;
-        // The writer has the rows that clients see, and may be the last copy.
+        // The writer is backed up even if it has diverged: it has the rows that clients see, and may be the last copy.
         if Divergence::read().is_outvoted() && !is_galera_writer(&mut session)? {
             return Err(Error::Noted(Note::new("backup-member-diverged")));
         }
@@ -61,10 +61,10 @@ fn is_galera_writer(session: &mut Session) -> Result<bool, Error> {
 }
 
 fn catch_up_with_primary() -> Result<Completeness, Error> {
-    let begun = Instant::now();
-    let (mut goal, mut reached, mut halted) = (None, None, Duration::ZERO);
+    let started = Instant::now();
+    let (mut target, mut last_applied, mut stalled_for) = (None, None, Duration::ZERO);
     loop {
-        let looked = Instant::now();
+        let polled_at = Instant::now();
         let (writable, source, applied) = live::across_role_change(|session| {
             let source = session.named("SHOW SLAVE STATUS")?.pop().unwrap_or_default();
             let applied = position(session, "gtid_slave_pos");
@@ -73,35 +73,37 @@ fn catch_up_with_primary() -> Result<Completeness, Error> {
         if writable {
             return Ok(Completeness::All);
         }
-        let runs = |thread: &str| source.get(thread).is_some_and(|state| state == "Yes");
-        let has = |wanted: &Position| applied.as_ref().is_some_and(|applied| applied.covers(wanted));
+        let is_running = |thread: &str| source.get(thread).is_some_and(|state| state == "Yes");
+        let has_applied = |wanted: &Position| applied.as_ref().is_some_and(|applied| applied.covers(wanted));
         let primary = position_of(&source);
-        let answers = primary.is_some();
-        goal = goal.or(primary);
-        let alone = !answers && !is_other_host_leader();
+        let is_primary_reachable = primary.is_some();
+        target = target.or(primary);
+        let has_no_primary = !is_primary_reachable && !is_other_host_leader();
         // Without a primary this may be the last copy, and an imperfect backup is better than none.
-        if !alone && divergence::is_known(DATA.as_ref()) {
+        if !has_no_primary && divergence::is_known(DATA.as_ref()) {
             return Err(Error::Noted(Note::new("backup-replica-diverged")));
         }
         let received = source.get("gtid_io_pos").and_then(|received| received.parse().ok());
-        let applies = runs("slave_sql_running") && !received.as_ref().is_none_or(has);
-        if goal.as_ref().is_some_and(has) {
+        let is_applying = is_running("slave_sql_running") && !received.as_ref().is_none_or(has_applied);
+        if target.as_ref().is_some_and(has_applied) {
             return Ok(Completeness::All);
         }
         // Wait first, because there is no primary during a failover either.
-        if alone && !applies && halted > FAILOVER_GRACE {
+        if has_no_primary && !is_applying && stalled_for > FAILOVER_GRACE {
             return Ok(Completeness::ReceivedOnly);
         }
         progress::stage("catch-up");
         sleep(POLL_INTERVAL);
-        if applied != reached && (goal.is_some() || alone) {
-            halted = Duration::ZERO;
-        } else if !(applies || (answers && runs("slave_io_running") && runs("slave_sql_running"))) {
+        if applied != last_applied && (target.is_some() || has_no_primary) {
+            stalled_for = Duration::ZERO;
+        } else if !(is_applying
+            || (is_primary_reachable && is_running("slave_io_running") && is_running("slave_sql_running")))
+        {
             // Cumulative, because the agent restarts a failed thread every second.
-            halted += looked.elapsed();
+            stalled_for += polled_at.elapsed();
         }
-        reached = applied;
-        if halted > STALL_TIMEOUT || begun.elapsed() > CATCH_UP_TIMEOUT {
+        last_applied = applied;
+        if stalled_for > STALL_TIMEOUT || started.elapsed() > CATCH_UP_TIMEOUT {
             return Err(Error::Noted(Note::new("backup-replica-behind")));
         }
     }
@@ -113,8 +115,8 @@ fn position(session: &mut Session, variable: &str) -> Option<Position> {
 
 /// Queries the source's log position with the replica's own login. The agents' reports are up to a second old.
 fn position_of(source: &Source) -> Option<Position> {
-    let way = source_login(source)?;
-    position(&mut Session::open_reserved(&way, SOURCE_TIMEOUT).ok()?, "gtid_binlog_pos")
+    let login = source_login(source)?;
+    position(&mut Session::open_reserved(&login, SOURCE_TIMEOUT).ok()?, "gtid_binlog_pos")
 }
 
 /// Whether this replica refuses backups because its data differs from the primary's.
@@ -123,5 +125,5 @@ pub(crate) fn is_diverged() -> bool {
 }
 
 fn is_other_host_leader() -> bool {
-    agent::status().is_ok_and(|seen| seen.coordinated && seen.leader.is_some_and(|leader| leader != seen.host))
+    agent::status().is_ok_and(|status| status.coordinated && status.leader.is_some_and(|leader| leader != status.host))
 }

@@ -39,7 +39,7 @@ pub(super) struct Move {
 }
 
 impl Move {
-    /// `schema` is the staging schema of its place.
+    /// `schema` is the staging schema with the index `place`.
     fn with_aside(&self, schema: &str) -> swap::Move {
         swap::Move { live: Name::new(&self.schema, &self.table), aside: Name::new(schema, &self.aside) }
     }
@@ -71,8 +71,8 @@ impl SchemaChange {
     }
 
     fn code(&self, session: &mut Session) -> Result<Code, Error> {
-        let place = SchemaScope { socket: SOCKET, schema: &self.schema, tables: self.tables.as_deref() };
-        Ok(Code::read(session, &place)?.0)
+        let scope = SchemaScope { socket: SOCKET, schema: &self.schema, tables: self.tables.as_deref() };
+        Ok(Code::read(session, &scope)?.0)
     }
 }
 
@@ -90,15 +90,15 @@ pub(super) struct SequenceDefault {
     pub schema: String,
     pub table: String,
     pub column: String,
-    /// As the server writes it.
+    /// The default expression, as the server prints it.
     pub default: String,
 }
 
 impl SequenceDefault {
     fn ensure(&self, session: &mut Session) -> Result<(), Error> {
-        let place = format!("{}.{}", quote(&self.schema), quote(&self.table));
+        let table = format!("{}.{}", quote(&self.schema), quote(&self.table));
         let column = quote(&self.column);
-        session.change(&format!("ALTER TABLE {place} ALTER COLUMN {column} SET DEFAULT ({})", self.default))?;
+        session.change(&format!("ALTER TABLE {table} ALTER COLUMN {column} SET DEFAULT ({})", self.default))?;
         Ok(())
     }
 }
@@ -138,7 +138,7 @@ pub(super) struct Change {
     pub outcome: Option<Outcome>,
 }
 
-/// How a change has ended. The notes give the cause.
+/// The outcome of a change. The notes give the cause of a failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum Outcome {
@@ -167,8 +167,8 @@ impl Change {
 
     /// If this fails, [`Self::recover`] completes the change or rolls it back.
     pub fn apply(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
-        for place in 0..self.schema_changes.len().max(1) {
-            session.change(&format!("CREATE DATABASE {}", quote(&staged.replaced(place))))?;
+        for index in 0..self.schema_changes.len().max(1) {
+            session.change(&format!("CREATE DATABASE {}", quote(&staged.replaced(index))))?;
         }
         for destination in self.schema_changes.iter().filter(|it| it.is_new) {
             session.change(&format!(
@@ -183,9 +183,9 @@ impl Change {
             staged.enter(session, false, Phase::Changing)?;
         }
         self.commit(session, &self.swap, (staged.mark(false), staged.mark(true)))?;
-        let now: Vec<Code> = self.schema_changes.iter().map(|it| it.before.clone().without_triggers()).collect();
+        let current: Vec<Code> = self.schema_changes.iter().map(|it| it.before.clone().without_triggers()).collect();
         self.swap.clear(session)?;
-        self.complete(session, staged, &now)
+        self.complete(session, staged, &current)
     }
 
     fn loaded(&self, staged: &Staged) -> Vec<swap::Move> {
@@ -196,36 +196,36 @@ impl Change {
         self.outgoing.iter().map(|table| table.with_aside(&staged.replaced(table.place))).collect()
     }
 
-    /// Those of `tables` that have triggers in the code of their schema.
-    fn with_triggers(&self, tables: &[Move], code: impl Fn(&SchemaChange) -> &Code) -> Vec<Name> {
+    /// The `tables` that have triggers among the objects that `objects` selects for their schema.
+    fn with_triggers(&self, tables: &[Move], objects: impl Fn(&SchemaChange) -> &Code) -> Vec<Name> {
         let has_triggers = |table: &&Move| {
             self.schema_changes.iter().any(|destination| {
-                destination.schema == table.schema && code(destination).has_triggers_on(&table.table)
+                destination.schema == table.schema && objects(destination).has_triggers_on(&table.table)
             })
         };
         tables.iter().filter(has_triggers).map(|table| Name::new(&table.schema, &table.table)).collect()
     }
 
-    /// Creates what could not move with the tables. `now` is the present code of each schema.
-    fn complete(&self, session: &mut Session, staged: &Staged, now: &[Code]) -> Result<(), Error> {
+    /// Creates the objects that could not move with the tables. `current` has each schema's existing objects.
+    fn complete(&self, session: &mut Session, staged: &Staged, current: &[Code]) -> Result<(), Error> {
         // A view may call a function as an account that needs its privileges by then.
         self.grants.iter().try_for_each(|grant| session.change(grant).map(drop))?;
         self.sequence_defaults.iter().try_for_each(|column| column.ensure(session))?;
         self.keys.iter().chain(&self.own_keys).try_for_each(|key| key.ensure(session))?;
-        let nothing = Code::default();
+        let no_objects = Code::default();
         // Views may refer to other schemas, whose functions must exist by then.
         for kinds in Code::ROUNDS {
             if kinds.contains(&Kind::Views) {
                 self.swap.release(session)?;
             }
-            for (destination, now) in self.schema_changes.iter().zip(now) {
+            for (destination, current) in self.schema_changes.iter().zip(current) {
                 // Existing objects are dropped only if the load replaces live data.
-                let given_up = if self.request.load.replace { &destination.before } else { &nothing };
-                now.reconcile_in(
+                let droppable = if self.request.load.replace { &destination.before } else { &no_objects };
+                current.reconcile_in(
                     session,
                     (&destination.schema, kinds),
                     &destination.after,
-                    given_up,
+                    droppable,
                     OnRejection::Fail,
                 )?;
             }
@@ -239,10 +239,11 @@ impl Change {
         staged.enter(session, true, Phase::Done)
     }
 
-    /// Settles a change that has failed because of `cause`. It uses a new session, because the old one may be gone.
+    /// Completes or rolls back a change that failed because of `cause`. It uses a new session, as the old one may be
+    /// gone.
     pub fn recover(&self, staged: &Staged, cause: Note) -> Outcome {
         let settled = live::long_session().and_then(|mut session| match staged.find(&mut session)? {
-            Some(left) => self.settle(&mut session, &left),
+            Some(load_record) => self.settle(&mut session, &load_record),
             None => Ok(false),
         });
         match settled {
@@ -252,30 +253,30 @@ impl Change {
         }
     }
 
-    /// Ends a change that failed or was interrupted: it is completed if the tables were swapped and the rest can follow,
-    /// and otherwise rolled back. Returns whether the restored tables are live.
-    pub fn settle(&self, session: &mut Session, left: &LoadRecord) -> Result<bool, Error> {
-        let staged = &left.staged;
-        if left.changed && matches!(left.phase, Phase::Done | Phase::Kept) {
+    /// Resolves a failed or interrupted change: completes it if the tables were swapped and the remaining steps
+    /// succeed, and otherwise rolls it back. Returns whether the restored tables are live.
+    pub fn settle(&self, session: &mut Session, load_record: &LoadRecord) -> Result<bool, Error> {
+        let staged = &load_record.staged;
+        if load_record.changed && matches!(load_record.phase, Phase::Done | Phase::Kept) {
             return Ok(true);
         }
         session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {LOCK_WAIT_S}"))?;
-        match (left.changed, &self.rollback) {
+        match (load_record.changed, &self.rollback) {
             (true, None) => {
                 self.swap.clear(session)?;
-                match self.codes(session).and_then(|now| self.complete(session, staged, &now)) {
+                match self.codes(session).and_then(|current| self.complete(session, staged, &current)) {
                     Ok(()) => return Ok(true),
                     Err(error) => tracing::warn!(%error, "cannot finalize the loaded data; rolling back"),
                 }
                 let rollback = self.begin_rollback(session, staged)?;
-                self.roll_back(session, left, &rollback)?;
+                self.roll_back(session, load_record, &rollback)?;
             }
             // The rollback is complete. Repeating it could recreate triggers on tables that have no guards any more.
-            (false, Some(_)) if left.phase == Phase::Loading && self.is_disruptive() => {}
-            (_, Some(rollback)) => self.roll_back(session, left, rollback)?,
+            (false, Some(_)) if load_record.phase == Phase::Loading && self.is_disruptive() => {}
+            (_, Some(rollback)) => self.roll_back(session, load_record, rollback)?,
             (false, None) => {
                 self.swap.cancel(session)?;
-                if left.phase == Phase::Changing && self.swap == Swap::default() {
+                if load_record.phase == Phase::Changing && self.swap == Swap::default() {
                     self.recreate_dropped(session)?;
                 }
             }
@@ -313,11 +314,11 @@ impl Change {
         Ok(rollback)
     }
 
-    /// Swaps the tables back, with everything that belongs to them.
-    fn roll_back(&self, session: &mut Session, left: &LoadRecord, rollback: &Swap) -> Result<(), Error> {
-        if left.changed {
+    /// Swaps the tables back, and recreates their foreign keys and objects.
+    fn roll_back(&self, session: &mut Session, load_record: &LoadRecord, rollback: &Swap) -> Result<(), Error> {
+        if load_record.changed {
             rollback.prepare(session)?;
-            self.commit(session, rollback, (left.staged.mark(true), left.staged.mark(false)))?;
+            self.commit(session, rollback, (load_record.staged.mark(true), load_record.staged.mark(false)))?;
         }
         rollback.clear(session)?;
         self.keys.iter().chain(&self.outgoing_keys).try_for_each(|key| key.ensure(session))?;
@@ -327,8 +328,8 @@ impl Change {
             }
             for destination in &self.schema_changes {
                 // An old object that was already broken must not keep the tables guarded. The safety backup has it.
-                let now = destination.code(session)?;
-                now.reconcile_in(
+                let current = destination.code(session)?;
+                current.reconcile_in(
                     session,
                     (&destination.schema, kinds),
                     &destination.before,
@@ -340,7 +341,7 @@ impl Change {
         Ok(())
     }
 
-    /// Tries the swap until clients release the tables for a moment.
+    /// Retries the swap while clients hold locks on the tables.
     fn commit(&self, session: &mut Session, swap: &Swap, marker: (String, String)) -> Result<(), Error> {
         let attempt = || swap.commit(session, marker.clone(), &self.keys, SWAP_LOCK_WAIT_S);
         match Retry::new(SWAP_TIMEOUT, RETRY_INTERVAL).while_err(attempt, SessionError::is_lock_conflict) {

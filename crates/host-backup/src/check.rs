@@ -33,15 +33,16 @@ pub(super) fn check(session: &mut Session) -> Result<CheckReport, Error> {
     let mut schemas: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
     for (schema, table) in &tables {
         let quoted = format!("{}.{}", quote(schema), quote(table));
-        let answers: Vec<(String, String, String, String)> = session.rows(&format!("CHECK TABLE {quoted}"))?;
-        let bad = answers.iter().find(|(_, _, kind, text)| kind == "error" || (kind == "status" && text == "Corrupt"));
-        if let Some((.., text)) = bad {
+        let results: Vec<(String, String, String, String)> = session.rows(&format!("CHECK TABLE {quoted}"))?;
+        let damage =
+            results.iter().find(|(_, _, kind, text)| kind == "error" || (kind == "status" && text == "Corrupt"));
+        if let Some((.., text)) = damage {
             let note = Note::new(code::BACKUP_TABLE_DAMAGED).with("table", format!("{schema}.{table}"));
             return Err(Error::Noted(note.with("error", text)));
         }
-        let counted = schemas.entry(schema).or_default();
-        counted.0 += 1;
-        counted.1 += count_rows(session, &quoted)?;
+        let totals = schemas.entry(schema).or_default();
+        totals.0 += 1;
+        totals.1 += count_rows(session, &quoted)?;
     }
     let schema = |(name, (tables, rows)): (&str, (u64, u64))| RestoredSchema { name: name.to_owned(), tables, rows };
     Ok(CheckReport { schemas: schemas.into_iter().map(schema).collect(), tables: tables.len() as u64 })

@@ -27,7 +27,7 @@ impl Kind {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Part {
-    /// As in SQL: `VIEW` and its name.
+    /// Each object's SQL type, such as `VIEW`, and its name.
     names: BTreeSet<(String, String)>,
     /// The tables of the triggers. Releases up to 5afc82c0 did not record them.
     #[serde(default)]
@@ -45,22 +45,22 @@ impl Code {
     pub const ROUNDS: [&[Kind]; 2] = [&[Kind::Triggers, Kind::Routines], &[Kind::Views, Kind::Events]];
 
     /// Also returns the names of the views that refer to missing objects, and so cannot be recreated.
-    pub fn read(session: &mut Session, place: &SchemaScope<'_>) -> Result<(Self, Vec<String>), Error> {
+    pub fn read(session: &mut Session, scope: &SchemaScope<'_>) -> Result<(Self, Vec<String>), Error> {
         let mut parts = Vec::new();
-        let mut unsound = Vec::new();
+        let mut broken_views = Vec::new();
         for kind in Kind::ALL {
-            if place.tables.is_some() && kind != Kind::Triggers {
+            if scope.tables.is_some() && kind != Kind::Triggers {
                 continue;
             }
-            let mut names = names(session, kind, place)?;
+            let mut names = names(session, kind, scope)?;
             if kind == Kind::Views {
                 for view in names.clone() {
-                    let query = format!("SHOW FIELDS FROM {}.{}", quote(place.schema), quote(&view.1));
+                    let query = format!("SHOW FIELDS FROM {}.{}", quote(scope.schema), quote(&view.1));
                     match session.change(&query) {
-                        Err(silent @ SessionError::Unresponsive(_)) => return Err(silent.into()),
+                        Err(error @ SessionError::Unresponsive(_)) => return Err(error.into()),
                         Err(_) => {
                             names.retain(|name| *name != view);
-                            unsound.push(view.1);
+                            broken_views.push(view.1);
                         }
                         Ok(_) => {}
                     }
@@ -68,22 +68,22 @@ impl Code {
             }
             let script = match kind {
                 _ if names.is_empty() => String::new(),
-                Kind::Views => script::dump_views(place, &names)?,
-                _ => script::dump_programs(session, place.schema, &names)?,
+                Kind::Views => script::dump_views(scope, &names)?,
+                _ => script::dump_programs(session, scope.schema, &names)?,
             };
-            let tables = if kind == Kind::Triggers { trigger_tables(session, place)? } else { BTreeSet::new() };
+            let tables = if kind == Kind::Triggers { trigger_tables(session, scope)? } else { BTreeSet::new() };
             parts.push((kind, Part { names: names.into_iter().collect(), tables, script }));
         }
-        Ok((Self(parts), unsound))
+        Ok((Self(parts), broken_views))
     }
 
-    /// Recreates the triggers on a scratch server, and returns the names of those that it rejects and so no longer has. A
-    /// trigger outlives a column that it uses.
-    pub fn rehearse_triggers(session: &mut Session, place: &SchemaScope<'_>) -> Result<Vec<String>, Error> {
-        let before = names(session, Kind::Triggers, place)?;
-        let script = script::dump_programs(session, place.schema, &before)?;
-        script::run(session, place.socket, place.schema, &script, OnRejection::Continue)?;
-        let after = names(session, Kind::Triggers, place)?;
+    /// Recreates the triggers on a scratch server, and returns the names of the rejected ones, which are now dropped. A
+    /// trigger can refer to a column that no longer exists.
+    pub fn rehearse_triggers(session: &mut Session, scope: &SchemaScope<'_>) -> Result<Vec<String>, Error> {
+        let before = names(session, Kind::Triggers, scope)?;
+        let script = script::dump_programs(session, scope.schema, &before)?;
+        script::run(session, scope.socket, scope.schema, &script, OnRejection::Continue)?;
+        let after = names(session, Kind::Triggers, scope)?;
         Ok(before.into_iter().filter(|name| !after.contains(name)).map(|(_, name)| name).collect())
     }
 
@@ -91,12 +91,12 @@ impl Code {
         self.0.iter().find(|(k, _)| *k == kind).map(|(_, part)| part.clone()).unwrap_or_default()
     }
 
-    /// A table with triggers cannot leave its schema.
+    /// A table with triggers cannot be moved to another schema.
     pub fn drop_triggers(&self, session: &mut Session, schema: &str) -> Result<(), Error> {
         self.part(Kind::Triggers).names.iter().try_for_each(|trigger| drop_in(session, schema, trigger))
     }
 
-    /// A trigger in the schema, as its name and its table, that has the name of one of these but is on none of `tables`.
+    /// The name and table of a live trigger that has the same name as one in `self`, but is on none of `tables`.
     pub fn conflicting_trigger(
         &self,
         session: &mut Session,
@@ -115,15 +115,14 @@ impl Code {
     }
 
     /// Whether objects must be created to get from `self` to `wanted`. Always true if there are triggers, because they
-    /// leave with their tables.
+    /// are dropped in the swap.
     pub fn differs(&self, wanted: &Self) -> bool {
         Kind::ALL.into_iter().any(|kind| self.part(kind) != wanted.part(kind))
             || !self.part(Kind::Triggers).names.is_empty()
     }
 
     /// Changes a schema's objects of these kinds from `self` to `wanted`. An unwanted object is dropped only if it is
-    /// in `known`, so those that others created remain. An unchanged kind is not touched, so clients never miss its
-    /// objects.
+    /// in `known`, so objects that clients created remain. An unchanged kind is skipped, so its objects stay available.
     pub fn reconcile_in(
         &self,
         session: &mut Session,
@@ -133,28 +132,28 @@ impl Code {
         on_rejection: OnRejection,
     ) -> Result<(), Error> {
         for kind in kinds.iter().copied() {
-            let (now, then) = (self.part(kind), wanted.part(kind));
-            // Triggers are created once, after the old ones have left. Doing it again would let writes miss them.
-            if now == then || (kind == Kind::Triggers && then.names.is_subset(&now.names)) {
+            let (current, target) = (self.part(kind), wanted.part(kind));
+            // Create triggers only once: recreating them would let concurrent writes bypass them.
+            if current == target || (kind == Kind::Triggers && target.names.is_subset(&current.names)) {
                 continue;
             }
             let known = known.part(kind).names;
-            for gone in now.names.difference(&then.names).filter(|name| known.contains(name)) {
-                drop_in(session, schema, gone)?;
+            for obsolete in current.names.difference(&target.names).filter(|name| known.contains(name)) {
+                drop_in(session, schema, obsolete)?;
             }
-            script::run(session, SOCKET, schema, &then.script, on_rejection)?;
+            script::run(session, SOCKET, schema, &target.script, on_rejection)?;
         }
         Ok(())
     }
 
     /// Creates the objects of `wanted` that a schema with `self` lacks.
     pub fn complete_in(&self, session: &mut Session, schema: &str, wanted: &Self) -> Result<(), Error> {
-        let lacking = |kind: &Kind| !wanted.part(*kind).names.is_subset(&self.part(*kind).names);
-        let scripts: Vec<String> = Kind::ALL.into_iter().filter(lacking).map(|k| wanted.part(k).script).collect();
+        let is_incomplete = |kind: &Kind| !wanted.part(*kind).names.is_subset(&self.part(*kind).names);
+        let scripts: Vec<String> = Kind::ALL.into_iter().filter(is_incomplete).map(|k| wanted.part(k).script).collect();
         script::run(session, SOCKET, schema, &scripts.concat(), OnRejection::Continue)
     }
 
-    /// The same without its triggers, as when their tables have left.
+    /// The objects that remain after the tables with triggers were swapped out.
     pub fn without_triggers(mut self) -> Self {
         self.0.retain(|(kind, _)| *kind != Kind::Triggers);
         self
@@ -162,12 +161,12 @@ impl Code {
 }
 
 /// Packages exist only in a session with `sql_mode = 'ORACLE'`.
-fn drop_in(session: &mut Session, schema: &str, one: &(String, String)) -> Result<(), Error> {
-    if !one.0.starts_with("PACKAGE") {
-        session.change(&drop_statement(schema, one))?;
+fn drop_in(session: &mut Session, schema: &str, object: &(String, String)) -> Result<(), Error> {
+    if !object.0.starts_with("PACKAGE") {
+        session.change(&drop_statement(schema, object))?;
         return Ok(());
     }
-    session.with_settings(&[("sql_mode", "'ORACLE'")], |session| session.change(&drop_statement(schema, one)))?;
+    session.with_settings(&[("sql_mode", "'ORACLE'")], |session| session.change(&drop_statement(schema, object)))?;
     Ok(())
 }
 
@@ -176,8 +175,8 @@ fn drop_statement(schema: &str, (kind, name): &(String, String)) -> String {
 }
 
 /// In the order of creation: triggers as they fire, and a package before its body.
-fn names(session: &mut Session, kind: Kind, place: &SchemaScope<'_>) -> Result<Vec<(String, String)>, Error> {
-    let schema = literal(place.schema);
+fn names(session: &mut Session, kind: Kind, scope: &SchemaScope<'_>) -> Result<Vec<(String, String)>, Error> {
+    let schema = literal(scope.schema);
     let query = match kind {
         Kind::Routines => {
             format!(
@@ -186,10 +185,13 @@ fn names(session: &mut Session, kind: Kind, place: &SchemaScope<'_>) -> Result<V
         }
         Kind::Views => format!("SELECT 'VIEW', table_name FROM information_schema.views WHERE table_schema = {schema}"),
         Kind::Triggers => {
-            let of = place.tables.map(|tables| tables.iter().map(|t| literal(t)).collect::<Vec<_>>().join(","));
-            let of = of.map(|of| format!(" AND event_object_table IN ({of})")).unwrap_or_default();
+            let table_filter =
+                scope.tables.map(|tables| tables.iter().map(|t| literal(t)).collect::<Vec<_>>().join(","));
+            let table_filter = table_filter
+                .map(|table_filter| format!(" AND event_object_table IN ({table_filter})"))
+                .unwrap_or_default();
             format!(
-                "SELECT 'TRIGGER', trigger_name FROM information_schema.triggers WHERE trigger_schema = {schema}{of} \
+                "SELECT 'TRIGGER', trigger_name FROM information_schema.triggers WHERE trigger_schema = {schema}{table_filter} \
                  ORDER BY action_order, BINARY trigger_name"
             )
         }
@@ -204,8 +206,8 @@ fn names(session: &mut Session, kind: Kind, place: &SchemaScope<'_>) -> Result<V
     Ok(names)
 }
 
-fn trigger_tables(session: &mut Session, place: &SchemaScope<'_>) -> Result<BTreeSet<String>, Error> {
+fn trigger_tables(session: &mut Session, scope: &SchemaScope<'_>) -> Result<BTreeSet<String>, Error> {
     let query = "SELECT event_object_table FROM information_schema.triggers WHERE event_object_schema";
-    let tables: Vec<String> = session.column(&format!("{query} = {}", literal(place.schema)))?;
-    Ok(tables.into_iter().filter(|table| place.tables.is_none_or(|selected| selected.contains(table))).collect())
+    let tables: Vec<String> = session.column(&format!("{query} = {}", literal(scope.schema)))?;
+    Ok(tables.into_iter().filter(|table| scope.tables.is_none_or(|selected| selected.contains(table))).collect())
 }

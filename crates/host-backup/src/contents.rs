@@ -13,7 +13,7 @@ use wire::{Note, code};
 use super::context::Context;
 use super::{backup_keys, live, sealing};
 
-/// The kind of the object.
+/// The suffix of the list's object name at the target.
 pub(super) const KIND: &str = "tables";
 /// The maximum number of backups to search, newest first.
 const SEARCH_LIMIT: usize = 60;
@@ -66,31 +66,31 @@ pub(super) fn admit(
     load: &Load,
     keys: &Secret,
 ) -> Result<(), Error> {
-    let Some(what) =
+    let Some(missing) =
         read_table_list(context, name, keys).filter(|_| *until == Until::Backup).and_then(|t| first_missing(load, &t))
     else {
         return Ok(());
     };
-    find_other_backup(context, name, load, keys).map_or(Ok(()), |found| Err(in_other_backup_error(&what, name, &found)))
+    find_other_backup(context, name, load, keys)
+        .map_or(Ok(()), |found| Err(in_other_backup_error(&missing, name, &found)))
 }
 
-/// Improves the error for a table or schema that is missing at the recovery target: it names a backup that has it, if
-/// one is known.
+/// For a table or schema that is missing at the recovery target, adds a backup that has it to the error, if any.
 pub(super) fn explain(context: &Context, name: &BackupName, load: &Load, keys: &Secret, error: Error) -> Error {
-    let what = match &error {
+    let missing = match &error {
         Error::Noted(note) if note.code == code::BACKUP_LOAD_NO_TABLE => note.args.get("table").cloned(),
         Error::Noted(note) if note.code == code::BACKUP_LOAD_NO_SCHEMA => note.args.get("schema").cloned(),
         _ => None,
     };
-    let Some(what) = what else { return error };
+    let Some(missing) = missing else { return error };
     if read_table_list(context, name, keys).is_some_and(|tables| first_missing(load, &tables).is_none()) {
-        return Error::Noted(Note::new("backup-load-gone-by-then").with("what", what).with("backup", name));
+        return Error::Noted(Note::new("backup-load-gone-by-then").with("what", missing).with("backup", name));
     }
-    find_other_backup(context, name, load, keys).map_or(error, |found| in_other_backup_error(&what, name, &found))
+    find_other_backup(context, name, load, keys).map_or(error, |found| in_other_backup_error(&missing, name, &found))
 }
 
-fn in_other_backup_error(what: &str, name: &BackupName, found: &str) -> Error {
-    let note = Note::new("backup-load-in-another").with("what", what).with("backup", name);
+fn in_other_backup_error(missing: &str, name: &BackupName, found: &str) -> Error {
+    let note = Note::new("backup-load-in-another").with("what", missing).with("backup", name);
     Error::Noted(note.with("found", found))
 }
 
@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_missing_schema_or_table_is_named_as_requested() {
+    fn the_first_missing_schema_or_table_is_reported() {
         let tables: BTreeSet<_> = [("shop", "orders"), ("shop", "items")].map(|(s, t)| (s.into(), t.into())).into();
         let schema = |name: &str| LoadScope::Schema { schema: name.into(), under: "x".into() };
         let table = |name: &str| LoadTable { schema: "shop".into(), table: name.into(), under: "x".into() };

@@ -32,12 +32,12 @@ impl Context {
         let config: BackupConfig = read(Path::new(CONFIG))?;
         let credentials: Credentials = read(Path::new(CREDENTIALS))?;
         // The directory in which this host's backups were last seen.
-        let last_place = host_system::json_file::read(STATUS).and_then(|status: BackupStatus| status.place);
-        let target = Target::open(&config, &credentials, last_place.as_deref())?;
+        let last_directory = host_system::json_file::read(STATUS).and_then(|status: BackupStatus| status.place);
+        let target = Target::open(&config, &credentials, last_directory.as_deref())?;
         Ok(Self { config, credentials, target })
     }
 
-    /// This cluster's identity. `proven` means that a key has shown which older backups are its own.
+    /// Decides which backups are this cluster's. `proven` means that a key has identified its older backups.
     pub fn own(&self, proven: bool) -> Ownership<'_> {
         Ownership { cluster: self.credentials.cluster.as_deref(), unproven: !proven && !self.credentials.inherited }
     }
@@ -71,12 +71,12 @@ impl Context {
 
     /// The start times of this cluster's complete and running backups.
     pub fn begun(&self) -> Result<Vec<i64>, Error> {
-        let whole = self.backups()?.into_iter().filter(|b| !b.of_another && !b.record.is_safety());
-        let mut begun: Vec<i64> = whole.map(|b| b.record.begun_s).collect();
+        let complete = self.backups()?.into_iter().filter(|b| !b.of_another && !b.record.is_safety());
+        let mut begun: Vec<i64> = complete.map(|b| b.record.begun_s).collect();
         for name in backups_with(&self.target.list("base/")?, "begun") {
             // The marker is gone if the backup has just ended.
-            let of = self.target.get(&name.object("begun"), MAX_RECORD_BYTES).unwrap_or_default();
-            if of == self.mark() || of.is_empty() {
+            let owner = self.target.get(&name.object("begun"), MAX_RECORD_BYTES).unwrap_or_default();
+            if owner == self.mark() || owner.is_empty() {
                 begun.push(name.begun_s);
             }
         }
@@ -88,7 +88,6 @@ impl Context {
         self.credentials.cluster.as_deref().unwrap_or_default().as_bytes()
     }
 
-    /// The backup of that name.
     pub fn backup(&self, name: &str) -> Result<(BackupName, ListedBackup), Error> {
         let parsed = BackupName::parse(name);
         let found = self.backups()?.into_iter().find(|b| b.record.name == name);
@@ -173,7 +172,6 @@ fn lock_file(name: &str, operation: FlockOperation) -> Result<Option<OwnedFd>, E
     }
 }
 
-/// A note as the error that carries it.
 trait IntoError {
     fn into_error(self) -> Error;
 }

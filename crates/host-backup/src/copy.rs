@@ -10,9 +10,9 @@ use wire::database::import::TableId;
 use super::progress;
 use super::scratch::{STATEMENT_TIMEOUT, Scratch};
 
-/// The live server keeps serving clients meanwhile.
+/// Few parallel jobs, because the live server keeps serving clients.
 const JOBS: usize = 2;
-/// The live server may hold up a result while its replicas catch up.
+/// The long write timeout lets the live server delay reading a result while its replicas catch up.
 const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = '', net_write_timeout = 3600";
 
 struct Progress;
@@ -27,8 +27,8 @@ impl Monitor for Progress {
     }
 }
 
-/// Copies each schema of the restored server, without its views, into the live schema that is named with it. Returns the
-/// tables whose stored generated columns now have other values.
+/// Copies each schema of the restored server, without its views, into the staging schema that is paired with it.
+/// Returns the tables whose stored generated columns now have other values.
 pub(super) fn copy(host: &str, scratch: &Scratch, schemas: &[(&str, String)]) -> Result<Vec<TableId>, Error> {
     let target = Target { socket: SOCKET.to_owned(), host: host.to_owned() };
     let open = |_| -> Result<Session, Error> {
@@ -45,10 +45,10 @@ pub(super) fn copy(host: &str, scratch: &Scratch, schemas: &[(&str, String)]) ->
     copied.map(|report| report.recomputed).map_err(describe)
 }
 
-/// Returns the tables that have rows of their own.
+/// Returns the tables that store rows.
 fn create_tables(source: &mut Session, target: &Target, schemas: &[(&str, String)]) -> Result<Vec<Pair>, Error> {
     let (mut live, mut pairs) = (target.open()?, Vec::new());
-    // Definitions are printed and read in the live server's zone, which its other members use too.
+    // Definitions are printed and parsed in the live server's time zone, which its other members use too.
     let zone: String = live.first("SELECT @@SESSION.time_zone")?.unwrap_or_default();
     source.change(&format!("SET SESSION time_zone = {}", literal(&zone)))?;
     applier_zone::reset(&mut live)?;
@@ -64,7 +64,7 @@ fn create_tables(source: &mut Session, target: &Target, schemas: &[(&str, String
         ))?;
         for (table, kind, engine, bytes) in tables {
             live.change(&definition(source, &table, if kind == "SEQUENCE" { "SEQUENCE" } else { "TABLE" })?)?;
-            // A MERGE table only shows the rows of others.
+            // A MERGE table only exposes the rows of other tables.
             if engine.as_deref() != Some("MRG_MyISAM") {
                 let id = TableId { schema: (*schema).to_owned(), table };
                 let (staging_schema, data_bytes) = (staging_schema.clone(), bytes.unwrap_or(0));

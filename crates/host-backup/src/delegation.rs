@@ -1,8 +1,8 @@
-//! Has the Galera writer swap tables with triggers that another member has loaded. Only the writer can do that safely: see
-//! [`host_database::swap::stale_triggers`].
+//! Delegates the swap of tables with triggers to the Galera writer if another member has loaded them. Only the writer
+//! can swap them safely: see [`host_database::swap::stale_triggers`].
 //!
-//! The loader records the change and offers it. During that stage, the CLI keeps asking the members to publish. The writer
-//! claims the change, carries it out and returns it. If the writer is lost, the loader offers the change to the next one.
+//! The loader records the change and offers it, while the CLI repeatedly requests the members to publish. The writer
+//! claims the change, applies it and returns it. If the writer is lost, the loader offers the change to the next one.
 //! Each of these steps is a compare-and-swap on the load's owner.
 
 use std::time::{Duration, Instant};
@@ -17,18 +17,18 @@ use super::change::{Change, Outcome};
 use super::staged::{self, HEARTBEAT_TIMEOUT, HeartbeatGuard, LoadRecord, Staged};
 use super::{live, progress};
 
-// No owner is a host's name, because that host would take the load for its own abandoned one.
+// These owners must not be host names, because that host would treat the load as its own abandoned one.
 const OFFERED: &str = "(offered)";
-/// Offered after a writer has begun.
+/// Offered again, after the loss of a writer that had started the swap.
 const ORPHANED: &str = "(orphaned)";
 const RETURNED: &str = "(returned)";
 /// Shorter than [`HEARTBEAT_TIMEOUT`], because an offered load has no heartbeat.
 const OFFER_TIMEOUT: Duration = Duration::from_secs(12);
-/// For how long the local member may fail queries. The swap aborts some, and so does the loss of the writer.
+/// How long queries on the local member may fail. The swap aborts some, and so does the loss of the writer.
 const ERROR_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// `host` owns the load, and its heartbeat must not run meanwhile.
+/// Offers the change to the writer, and waits for the outcome. `host` owns the load, and must stop its heartbeat first.
 pub(super) fn delegate(staged: &Staged, host: &str) -> Outcome {
     progress::stage(AWAITS_WRITER);
     let mut handover = Handover { staged, host, seen: None, seen_since: Instant::now(), was_offered: false };
@@ -56,23 +56,23 @@ struct Handover<'a> {
 
 impl Handover<'_> {
     fn advance(&mut self, session: &mut Session) -> Result<Option<Outcome>, Error> {
-        let left = find(session, self.staged)?;
-        let now = Some((left.host.clone(), left.beat));
-        if self.seen != now {
-            (self.seen, self.seen_since) = (now, Instant::now());
+        let record = find(session, self.staged)?;
+        let current = Some((record.host.clone(), record.beat));
+        if self.seen != current {
+            (self.seen, self.seen_since) = (current, Instant::now());
         }
         let (waited, unavailable) = (self.seen_since.elapsed(), Note::new("restore-writer-unavailable"));
-        self.was_offered |= left.host != self.host;
-        let outcome = match left.host.as_str() {
-            _ if !self.was_offered => return left.transfer(session, OFFERED).map(|_| None),
-            RETURNED => left.read_change::<Change>(session)?.outcome.unwrap_or(Outcome::Interrupted(unavailable)),
+        self.was_offered |= record.host != self.host;
+        let outcome = match record.host.as_str() {
+            _ if !self.was_offered => return record.transfer(session, OFFERED).map(|_| None),
+            RETURNED => record.read_change::<Change>(session)?.outcome.unwrap_or(Outcome::Interrupted(unavailable)),
             OFFERED if waited > OFFER_TIMEOUT => Outcome::RolledBack(unavailable),
             ORPHANED if waited > OFFER_TIMEOUT => Outcome::Interrupted(unavailable),
             OFFERED | ORPHANED => return Ok(None),
-            _ if waited > HEARTBEAT_TIMEOUT => return left.transfer(session, ORPHANED).map(|_| None),
+            _ if waited > HEARTBEAT_TIMEOUT => return record.transfer(session, ORPHANED).map(|_| None),
             _ => return Ok(None),
         };
-        Ok(left.transfer(session, self.host)?.then_some(outcome))
+        Ok(record.transfer(session, self.host)?.then_some(outcome))
     }
 }
 
@@ -86,15 +86,16 @@ pub(super) fn publish() -> Result<(), Error> {
     let mut session = live::long_session()?;
     // The offer may not have reached this member yet.
     writer::wait_until_applied(&mut session)?;
-    let offer =
-        staged::list_loads(&mut session)?.into_iter().find(|left| [OFFERED, ORPHANED].contains(&left.host.as_str()));
+    let offer = staged::list_loads(&mut session)?
+        .into_iter()
+        .find(|record| [OFFERED, ORPHANED].contains(&record.host.as_str()));
     let Some(offer) = offer else { return Ok(()) };
     let (staged, owner) = (&offer.staged, format!("{host} (writer)"));
     let change: Change = offer.read_change(&mut session)?;
     if !offer.transfer(&mut session, &owner)? {
         return Ok(());
     }
-    let alive = HeartbeatGuard::new(staged);
+    let heartbeat = HeartbeatGuard::new(staged);
     let result = match offer.host.as_str() {
         OFFERED => change.apply(&mut session, staged).map_err(|error| error.note()),
         _ => Err(Note::new("restore-writer-lost")),
@@ -105,12 +106,12 @@ pub(super) fn publish() -> Result<(), Error> {
         return Ok(());
     }
     let outcome = result.map_or_else(|cause| change.recover(staged, cause), |()| Outcome::Completed);
-    drop(alive);
-    let left = find(&mut session, staged)?;
-    if left.host == owner {
-        let ended = Change { outcome: Some(outcome), ..left.read_change(&mut session)? };
-        staged.write_change(&mut session, left.changed, &ended)?;
-        left.transfer(&mut session, RETURNED)?;
+    drop(heartbeat);
+    let record = find(&mut session, staged)?;
+    if record.host == owner {
+        let finished = Change { outcome: Some(outcome), ..record.read_change(&mut session)? };
+        staged.write_change(&mut session, record.changed, &finished)?;
+        record.transfer(&mut session, RETURNED)?;
     }
     Ok(())
 }

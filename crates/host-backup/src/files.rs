@@ -26,7 +26,7 @@ use super::progress::{self, Counted};
 use super::sealing::seal_error;
 use super::{backup_keys, now_s, sets, tar};
 
-/// The prefix of a restore's temporary directory at the top of the storage. The host's name follows.
+/// The prefix of a restore's temporary directory in the storage root. The host's name follows.
 const UNPACKING: &str = ".quorate.restoring-";
 /// The approximate overhead per file, and the space that a restore leaves free for applications.
 const ENTRY_OVERHEAD_BYTES: u64 = 4096;
@@ -44,16 +44,16 @@ pub(super) fn present(context: &Context) -> Result<FileBackups, Error> {
 }
 
 pub(super) fn list(context: &Context) -> Result<Vec<ListedFiles>, Error> {
-    let present = present(context)?;
-    Ok(present
+    let stored = present(context)?;
+    Ok(stored
         .complete
         .iter()
-        .map(|backup| to_listed(context, backup, verification(context, &present, backup)))
+        .map(|backup| to_listed(context, backup, verification(context, &stored, backup)))
         .collect())
 }
 
-fn verification(context: &Context, present: &FileBackups, backup: &Snapshot) -> Option<FilesVerified> {
-    serde_json::from_slice(&context.target.get(&object(present.verified.get(backup)?, VERIFIED), 1 << 10).ok()?).ok()
+fn verification(context: &Context, stored: &FileBackups, backup: &Snapshot) -> Option<FilesVerified> {
+    serde_json::from_slice(&context.target.get(&object(stored.verified.get(backup)?, VERIFIED), 1 << 10).ok()?).ok()
 }
 
 fn to_listed(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) -> ListedFiles {
@@ -68,17 +68,17 @@ fn to_listed(context: &Context, backup: &Snapshot, verified: Option<FilesVerifie
 /// Fails if the storage is unmounted: the empty mount point would otherwise be backed up.
 pub(super) fn mount() -> Result<PathBuf, Error> {
     let hangs = |note: &Note| note.code.ends_with(code::HANGS_SUFFIX);
-    let seen = Retry::new(MOUNT_TIMEOUT, PROBE_INTERVAL)
-        .until(shared_mount::probe, |seen| !seen.note.as_ref().is_some_and(hangs));
+    let result = Retry::new(MOUNT_TIMEOUT, PROBE_INTERVAL)
+        .until(shared_mount::probe, |result| !result.note.as_ref().is_some_and(hangs));
     // Full storage is still readable.
-    let readable = seen.ok
-        || seen
+    let readable = result.ok
+        || result
             .note
             .as_ref()
             .is_some_and(|note| [code::DISK_FULL, code::DISK_INODES_EXHAUSTED].contains(&note.code.as_str()));
     shared_mount::mount_point()
         .filter(|_| readable)
-        .ok_or_else(|| unreadable_error(&seen.note.unwrap_or_else(|| Note::new("mount-missing"))))
+        .ok_or_else(|| unreadable_error(&result.note.unwrap_or_else(|| Note::new("mount-missing"))))
 }
 
 fn unreadable_error(why: &Note) -> Error {
@@ -115,9 +115,9 @@ pub(super) fn take(
     target.put(&object(&new, BEGUN), b"")?;
     // Counting the files first would take as long as archiving them, so the previous backup is the estimate.
     let previous = present.complete.last().and_then(|last| verification(context, &present, last));
-    let made = archive(context, &mount, &object(&new, ARCHIVE), previous.map(|it| it.bytes), ensure_current);
-    let unmarked = target.remove(&object(&new, BEGUN));
-    let missed = made.and_then(|missed| unmarked.map(|()| missed))?;
+    let archived = archive(context, &mount, &object(&new, ARCHIVE), previous.map(|it| it.bytes), ensure_current);
+    let marker_removed = target.remove(&object(&new, BEGUN));
+    let missed = archived.and_then(|missed| marker_removed.map(|()| missed))?;
 
     let read = identity.map(|identity| read_back(context, &new, identity, &[])).transpose()?;
     let verified = read.map(|ArchiveSummary { entries, bytes, .. }| FilesVerified { entries, bytes, missed });
@@ -138,7 +138,7 @@ pub(super) fn take(
 /// extraction; and the list of those that had disappeared. Returns the length of that list.
 fn archive(
     context: &Context,
-    top: &Path,
+    root: &Path,
     name: &str,
     estimate: Option<u64>,
     ensure_current: StalenessCheck,
@@ -147,10 +147,10 @@ fn archive(
     let (credentials, target) = (&context.credentials, &context.target);
     let mut sealer = Sealer::new(target.write(name)?, name, &credentials.recipient, &credentials.seal)
         .map_err(|error| seal_error(context, name, error))?;
-    let mut add = |top: &Path, paths: BTreeSet<Vec<u8>>, excluded: &[&str]| {
-        let top = format!("--directory={}", top.display());
+    let mut add = |root: &Path, paths: BTreeSet<Vec<u8>>, excluded: &[&str]| {
+        let root = format!("--directory={}", root.display());
         let arguments =
-            [&["--create", "--sparse", &top], excluded, &["--null", "--no-unquote", "--files-from=-"]].concat();
+            [&["--create", "--sparse", &root], excluded, &["--null", "--no-unquote", "--files-from=-"]].concat();
         let mut tar = tar::start(&arguments, Stdio::piped(), Stdio::piped())?;
         let (mut input, mut stream) =
             tar.stdin().zip(tar.stdout()).ok_or_else(|| Error::Damaged("cannot open the pipes to tar".to_owned()))?;
@@ -158,15 +158,15 @@ fn archive(
         io::copy(&mut stream, &mut meter.wrap(Counted(&mut sealer))).map_err(|error| target.failed(&error))?;
         tar::finish_create(tar)
     };
-    let mut missed = add(top, [b".".to_vec()].into(), &["--anchored", "--exclude=./.quorate.*"])?;
+    let mut missed = add(root, [b".".to_vec()].into(), &["--anchored", "--exclude=./.quorate.*"])?;
     for attempt in 0..RETRIES {
-        let again: BTreeSet<_> = missed.iter().filter_map(|complaint| tar::path(complaint)).collect();
-        if again.is_empty() {
+        let retry_paths: BTreeSet<_> = missed.iter().filter_map(|message| tar::path(message)).collect();
+        if retry_paths.is_empty() {
             break;
         }
         std::thread::sleep(attempt * PROBE_INTERVAL / 4);
-        missed.retain(|complaint| tar::path(complaint).is_none());
-        missed.extend(add(top, again, &[])?);
+        missed.retain(|message| tar::path(message).is_none());
+        missed.extend(add(root, retry_paths, &[])?);
     }
     tar::require_only_moved(&missed)?;
     // If the whole storage has disappeared, tar reports only removed files.
@@ -194,19 +194,20 @@ fn feed(context: &Context, backup: &Snapshot, identity: &Secret, mut tar: Runnin
     }
 }
 
-/// Describes a backup, or some paths in it.
+/// The size of a backup, or of some paths in it.
 struct ArchiveSummary {
     entries: u64,
-    /// The size of the whole archive. `room` is the approximate space needed to extract it.
+    /// The size of the whole archive.
     bytes: u64,
+    /// The approximate space needed to extract it.
     room: u64,
 }
 
 /// Starts tar on these paths of the archive on its stdin, and on the list of missed paths.
-fn start_reader(work: &[&str], paths: &[String], stdout: Stdio) -> Result<Running, Error> {
+fn start_reader(operation: &[&str], paths: &[String], stdout: Stdio) -> Result<Running, Error> {
     let list = (!paths.is_empty()).then_some(MISSED);
     let members: Vec<_> = paths.iter().map(String::as_str).chain(list).map(|path| format!("./{path}")).collect();
-    let mut arguments = [work, &["--ignore-zeros", "--no-unquote", "--no-wildcards", "--"]].concat();
+    let mut arguments = [operation, &["--ignore-zeros", "--no-unquote", "--no-wildcards", "--"]].concat();
     arguments.extend(members.iter().map(String::as_str));
     tar::start(&arguments, Stdio::piped(), stdout)
 }
@@ -228,7 +229,7 @@ fn read_back(
     });
     let bytes = feed(context, backup, identity, tar)?;
     let (entries, sizes) = counted.join().unwrap_or_default();
-    // The top directory and the list are not user files. A sparse file is listed larger than it is.
+    // The root directory and the list are not user files. A sparse file is listed with its apparent size.
     Ok(ArchiveSummary {
         entries: entries.saturating_sub(2),
         bytes,
@@ -236,14 +237,14 @@ fn read_back(
     })
 }
 
-/// Returns the new directory, and the number of paths that the backup has missed. `paths` are relative to the top of
-/// the storage; empty means all.
+/// Returns the new directory, and the number of paths that are missing from the backup. `paths` are relative to the
+/// storage root; empty means all.
 pub(super) fn restore(
     context: &Context,
     name: &str,
     keys: &Secret,
     paths: &[String],
-    under: &str,
+    destination: &str,
 ) -> Result<(PathBuf, u64), Error> {
     let (mount, target) = (mount()?, context.target.to_string());
     let note = |code: &str| Error::Noted(Note::new(code).with("backup", name).with("target", &target));
@@ -251,15 +252,15 @@ pub(super) fn restore(
         present(context)?.complete.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
     let identity = backup_keys::find_object_key(context, &object(&backup, ARCHIVE), keys)?
         .ok_or_else(|| note("backup-other-key"))?;
-    let path = mount.join(under);
+    let path = mount.join(destination);
     if fs::symlink_metadata(&path).is_ok() {
         return Err(Error::Noted(Note::new("files-there").with("path", path.display())));
     }
     // Authenticate first: the MAC is at the end, and root must not extract anything that may be forged.
     let ArchiveSummary { bytes, room, .. } = read_back(context, &backup, &identity, paths)?;
-    let hidden = mount.join(format!("{UNPACKING}{}", context.config.host));
+    let temp_dir = mount.join(format!("{UNPACKING}{}", context.config.host));
     // Left by an interrupted restore.
-    let _ = fs::remove_dir_all(&hidden);
+    let _ = fs::remove_dir_all(&temp_dir);
     let free = host_system::disk::usage_of_mount(&mount).filter(|disk| disk.size > 0).map(|disk| disk.free);
     if let Some(free) = free.filter(|free| *free < room + RESERVED_BYTES) {
         return Err(Error::Noted(
@@ -269,9 +270,9 @@ pub(super) fn restore(
 
     progress::stage_of("load", bytes);
     // A rename replaces nothing but an empty directory.
-    let unpacked = unpack(context, &backup, &identity, paths, &hidden)
+    let unpacked = unpack(context, &backup, &identity, paths, &temp_dir)
         .and_then(|files| fs::rename(files, &path).map_err(Error::file("cannot create", &path)));
-    let _ = fs::remove_dir_all(&hidden);
+    let _ = fs::remove_dir_all(&temp_dir);
     unpacked?;
     let list = path.join(MISSED);
     let missed = fs::read_to_string(&list).map_err(Error::file("cannot read", &list))?.lines().count() as u64;
@@ -286,12 +287,12 @@ fn unpack(
     backup: &Snapshot,
     identity: &Secret,
     paths: &[String],
-    hidden: &Path,
+    temp_dir: &Path,
 ) -> Result<PathBuf, Error> {
-    let files = hidden.join("files");
-    fs::DirBuilder::new().mode(0o700).create(hidden).map_err(Error::file("cannot create", hidden))?;
+    let files = temp_dir.join("files");
+    fs::DirBuilder::new().mode(0o700).create(temp_dir).map_err(Error::file("cannot create", temp_dir))?;
     fs::DirBuilder::new().mode(0o755).create(&files).map_err(Error::file("cannot create", &files))?;
-    let into = format!("--directory={}", files.display());
-    feed(context, backup, identity, start_reader(&["--extract", &into], paths, Stdio::null())?)?;
+    let directory_option = format!("--directory={}", files.display());
+    feed(context, backup, identity, start_reader(&["--extract", &directory_option], paths, Stdio::null())?)?;
     Ok(files)
 }

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use host_database::mariadb::{Session, literal, quote};
 use host_system::Error;
 
-/// The statements that copy the schema-level grants of `schema` to `under`. None if `under` already has grants.
-pub(super) fn copy_statements(session: &mut Session, schema: &str, under: &str) -> Result<Vec<String>, Error> {
-    if schema == under || !schema_privileges(session, under)?.is_empty() {
+/// The statements that copy the schema-level grants of `schema` to `new_name`. Empty if that already has grants.
+pub(super) fn copy_statements(session: &mut Session, schema: &str, new_name: &str) -> Result<Vec<String>, Error> {
+    if schema == new_name || !schema_privileges(session, new_name)?.is_empty() {
         return Ok(vec![]);
     }
-    let of = schema_privileges(session, schema)?;
-    Ok(of.into_iter().map(|(account, privileges)| statement(&account, &privileges, under)).collect())
+    let accounts = schema_privileges(session, schema)?;
+    Ok(accounts.into_iter().map(|(account, privileges)| statement(&account, &privileges, new_name)).collect())
 }
 
 /// The accounts with privileges on a whole schema, in SQL notation.

@@ -1,5 +1,5 @@
-//! Remembers in etcd that the cluster has had backups. The backup host may die together with its directory, and its
-//! successor could not otherwise tell an empty directory from a new cluster.
+//! Records in etcd that the cluster has had backups. The backup host may be lost with its directory, and its successor
+//! could not otherwise distinguish lost backups from a new cluster.
 
 use std::time::{Duration, Instant};
 
@@ -38,7 +38,7 @@ impl<'a> Marker<'a> {
         range.is_some_and(|range| !range.entries.is_empty())
     }
 
-    /// Adds what other hosts have recorded. Call this before listing the target, or a first backup that finishes in
+    /// Updates `known` from the marker in etcd. Call this before listing the target, or a first backup that finishes in
     /// between would look lost.
     pub fn recall(&self, known: BackupHistory) -> BackupHistory {
         if known == BackupHistory::NoneYet && self.exists() { BackupHistory::Recorded } else { known }

@@ -1,5 +1,5 @@
 //! Cleans up after loads into the live database: the one that has just ended, and those that were interrupted by the
-//! loss of their host or server. The next load settles those first.
+//! loss of their host or server. The next load first completes those or rolls them back.
 
 use host_database::galera::writer;
 use host_database::mariadb::Session;
@@ -15,67 +15,68 @@ use super::{grants, live, progress, ship};
 /// Whether an earlier run of the same request has swapped the tables, and only needs to be completed.
 pub(super) fn can_be_completed(session: &mut Session, request: &LoadRequest) -> Result<bool, Error> {
     let all = list_loads(session)?;
-    Ok(all.iter().any(|left| is_same(session, left, request)))
+    Ok(all.iter().any(|record| is_same(session, record, request)))
 }
 
-fn is_same(session: &mut Session, left: &LoadRecord, request: &LoadRequest) -> bool {
-    let unreported = left.changed && left.phase != Phase::Kept;
-    unreported && left.read_change::<Change>(session).is_ok_and(|change| change.request == *request)
+fn is_same(session: &mut Session, record: &LoadRecord, request: &LoadRequest) -> bool {
+    let unreported = record.changed && record.phase != Phase::Kept;
+    unreported && record.read_change::<Change>(session).is_ok_and(|change| change.request == *request)
 }
 
 /// Completes every interrupted load whose tables are live, and rolls back the others. Returns the result of the one
 /// that matches `request`, if it was completed.
 pub(super) fn settle(context: &Context, request: &LoadRequest) -> Result<Option<Restored>, Error> {
     let mut session = live::long_session()?;
-    let mut ended = None;
-    for left in list_loads(&mut session)? {
+    let mut result = None;
+    for record in list_loads(&mut session)? {
         progress::stage("settle");
-        if !left.is_abandoned(&mut session, &context.config.host)? {
-            let note = Note::new("backup-load-under-way").with("what", &left.what);
-            return Err(Error::Noted(note.with("host", &left.host)));
+        if !record.is_abandoned(&mut session, &context.config.host)? {
+            let note = Note::new("backup-load-under-way").with("what", &record.what);
+            return Err(Error::Noted(note.with("host", &record.host)));
         }
-        let same = is_same(&mut session, &left, request);
-        let change = match left.read_change::<Change>(&mut session) {
+        let is_retry = is_same(&mut session, &record, request);
+        let change = match record.read_change::<Change>(&mut session) {
             Ok(change) => Some(change),
             // It was still copying, and had not recorded a change to live data.
-            Err(_) if !left.changed && left.phase == Phase::Loading => None,
+            Err(_) if !record.changed && record.phase == Phase::Loading => None,
             Err(error) => return Err(error),
         };
-        let serves = match &change {
-            Some(change) => change.settle(&mut session, &left)?,
+        let is_live = match &change {
+            Some(change) => change.settle(&mut session, &record)?,
             None => false,
         };
         match change {
-            Some(change) if serves => {
-                let restored = finish(context, &left.staged, &change)?;
-                ended = ended.or(same.then_some(Restored { ended: true, ..restored }));
+            Some(change) if is_live => {
+                let restored = finish(context, &record.staged, &change)?;
+                result = result.or(is_retry.then_some(Restored { ended: true, ..restored }));
             }
-            _ => left.staged.remove(&mut session)?,
+            _ => record.staged.remove(&mut session)?,
         }
     }
     sweep(&mut session)?;
-    Ok(ended)
+    Ok(result)
 }
 
-/// Ends the interrupted swaps without the backups. The replaced tables stay until a later restore can verify their backup.
+/// Completes or rolls back interrupted swaps without access to the backups. The replaced tables are kept until a later
+/// restore can verify their backup.
 pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
     let mut session = live::brief_session()?;
     if !session.writable()? || writer::is_elsewhere(&mut session)? {
         return Ok(vec![]);
     }
     let (mut session, mut notes) = (live::long_session()?, Vec::new());
-    for left in list_loads(&mut session)?.into_iter().filter(|left| left.phase == Phase::Changing) {
+    for record in list_loads(&mut session)?.into_iter().filter(|record| record.phase == Phase::Changing) {
         // No host name, because this process does not hold the lock that excludes a restore on this host.
-        if !left.is_abandoned(&mut session, "")? {
+        if !record.is_abandoned(&mut session, "")? {
             continue;
         }
-        let note = if left.read_change::<Change>(&mut session)?.settle(&mut session, &left)? {
+        let note = if record.read_change::<Change>(&mut session)?.settle(&mut session, &record)? {
             Note::new("restore-swap-completed")
         } else {
-            left.staged.remove(&mut session)?;
+            record.staged.remove(&mut session)?;
             Note::new("restore-swap-reverted")
         };
-        notes.push(note.with("what", &left.what));
+        notes.push(note.with("what", &record.what));
     }
     Ok(notes)
 }
@@ -103,8 +104,8 @@ pub(super) fn finish(context: &Context, staged: &Staged, change: &Change) -> Res
         Err(error) => {
             tracing::warn!(%error, "verification failed; keeping the replaced data in the database");
             staged.enter(&mut session, true, Phase::Kept)?;
-            let places = (0..change.schema_changes.len()).map(|place| staged.replaced(place));
-            restored.kept = Some(places.collect::<Vec<_>>().join(", "));
+            let schemas = (0..change.schema_changes.len()).map(|index| staged.replaced(index));
+            restored.kept = Some(schemas.collect::<Vec<_>>().join(", "));
         }
     }
     Ok(restored)

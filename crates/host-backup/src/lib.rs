@@ -81,20 +81,21 @@ fn answer_with_backups(
     let context = Context::load()?;
     Ok(match request {
         BackupRequest::Maker => {
-            let maker = live::server_state(&context.config.host);
-            BackupReply::Maker { serves: maker.serves, writes: maker.writes, behind: maker.behind }
+            let state = live::server_state(&context.config.host);
+            BackupReply::Maker { serves: state.serves, writes: state.writes, behind: state.behind }
         }
         BackupRequest::Take { identity, etcd } => {
-            let has = catch_up::catch_up().or_else(|error| status::run_recorded(&context, || Err(error)))?;
+            let completeness = catch_up::catch_up().or_else(|error| status::run_recorded(&context, || Err(error)))?;
             let _lock = context::try_lock_database()?;
             if etcd {
                 snapshots::take(&context, EtcdInstance::Cluster, true)?;
             }
-            let (backup, removed) = status::run_recorded(&context, || take::take(&context, has, identity.as_ref()))?;
+            let (backup, removed) =
+                status::run_recorded(&context, || take::take(&context, completeness, identity.as_ref()))?;
             BackupReply::Taken { backup, removed, own_disk: context.target.own_disk() }
         }
         BackupRequest::TakeSnapshots => {
-            EtcdInstance::ALL.into_iter().try_for_each(|of| snapshots::take(&context, of, true))?;
+            EtcdInstance::ALL.into_iter().try_for_each(|instance| snapshots::take(&context, instance, true))?;
             BackupReply::SnapshotsTaken
         }
         BackupRequest::List => {
@@ -106,13 +107,13 @@ fn answer_with_backups(
                 );
             }
             let binlogs = context.own(false).spans(&logs);
-            let [snapshots, of_kubernetes] = EtcdInstance::ALL.map(|of| snapshots::list(&context, of));
+            let [snapshots, of_kubernetes] = EtcdInstance::ALL.map(|instance| snapshots::list(&context, instance));
             let (snapshots, of_kubernetes) = (snapshots?, of_kubernetes?);
             BackupReply::Listed { backups, binlogs, snapshots, of_kubernetes, own_disk: context.target.own_disk() }
         }
-        BackupRequest::Restore { backup, until, identity, load, lead } => {
+        BackupRequest::Restore { backup, until, identity, load, lead: will_promote } => {
             let _lock = context::try_lock_database()?;
-            let wanted = load.as_ref().map(|l| (l, lead));
+            let wanted = load.as_ref().map(|l| (l, will_promote));
             let work = || restore::restore(&context, &backup, &until, &identity, wanted);
             // Only a load records its outcome: any other restore is useless once the CLI has disconnected.
             BackupReply::Restored(match &load {
@@ -120,9 +121,9 @@ fn answer_with_backups(
                 None => work()?,
             })
         }
-        BackupRequest::CheckRestore { backup, until, identity, load, lead } => {
+        BackupRequest::CheckRestore { backup, until, identity, load, lead: will_promote } => {
             let _lock = context::try_lock_database()?;
-            restore::precheck(&context, &change::LoadRequest { backup, until, load }, &identity, lead)?;
+            restore::precheck(&context, &change::LoadRequest { backup, until, load }, &identity, will_promote)?;
             BackupReply::RestoreChecked
         }
         BackupRequest::Search { filter, identity } => {
@@ -163,7 +164,7 @@ fn answer_with_backups(
     })
 }
 
-/// Adds a completed backup to the history. Failures get there through the probe.
+/// Records a completed backup in the history. Failures are recorded through the probe.
 fn record(note: wire::Note) {
     host_system::history::record_event(wire::history::Topic::Backup, Some("backup"), note);
 }

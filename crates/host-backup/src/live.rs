@@ -39,19 +39,19 @@ pub(super) fn long_session() -> Result<Session, Error> {
 
 /// Reads in a new session, with retries: a server that changes its role ends all sessions, including root's.
 pub(super) fn across_role_change<T>(read: impl Fn(&mut Session) -> Result<T, SessionError>) -> Result<T, Error> {
-    let once = || Ok(read(&mut session()?)?);
-    let again = |_: Error| {
+    let attempt = || Ok(read(&mut session()?)?);
+    let retry = |_: Error| {
         std::thread::sleep(RETRY_INTERVAL);
-        once()
+        attempt()
     };
-    once().or_else(again).or_else(again)
+    attempt().or_else(retry).or_else(retry)
 }
 
-/// Waits until this host is the primary, if that was `promised`: the CLI sees the `lead` stage and switches over.
-pub(super) fn await_promotion(promised: bool) -> Result<(), Error> {
-    let begun = Instant::now();
+/// If `will_promote`, waits until this host is the primary: the CLI sees the `lead` stage and switches over.
+pub(super) fn await_promotion(will_promote: bool) -> Result<(), Error> {
+    let started = Instant::now();
     while !across_role_change(Session::writable)? {
-        if !promised || begun.elapsed() > PROMOTION_TIMEOUT {
+        if !will_promote || started.elapsed() > PROMOTION_TIMEOUT {
             return Err(Error::Noted(Note::new("backup-load-not-writable")));
         }
         progress::stage("lead");
@@ -59,7 +59,7 @@ pub(super) fn await_promotion(promised: bool) -> Result<(), Error> {
     }
     // Wait for a synchronous replica. None could catch up during the load, so failover would be impossible until it
     // ends.
-    if promised {
+    if will_promote {
         Retry::new(SYNC_HANDOVER_TIMEOUT, RETRY_INTERVAL)
             .until_true(|| agent::status().is_ok_and(|s| has_successor(&s)));
     }

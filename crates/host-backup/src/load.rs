@@ -1,7 +1,7 @@
 //! Loads schemas or single tables of a restored backup into the live database, under their own or new names.
 //!
 //! Live data is never overwritten, and clients never see a partial load. The data is copied into a staging schema
-//! ([`super::staged`]), verified there, and swapped with the live tables at the very end ([`super::change`]).
+//! ([`super::staged`]), verified there, and swapped with the live tables at the very end ([`super::publication`]).
 
 use host_database::galera::writer;
 use host_database::mariadb::keys::Key;
@@ -21,68 +21,68 @@ use super::scratch::Scratch;
 use super::staged::{HeartbeatGuard, Staged};
 use super::{adjust, copy, delegation, grants, leftovers, live, progress, tables};
 
-/// Rejects an impossible load before anything is restored. `lead` means that this host becomes the primary once the
-/// data is ready to load.
+/// Rejects an impossible load before anything is restored. `will_promote` means that this host becomes the primary once
+/// the data is ready to load.
 ///
 /// If an earlier run of the same request was interrupted after the swap, this completes it and returns its result.
-pub(super) fn admit(context: &Context, request: &LoadRequest, lead: bool) -> Result<Option<Restored>, Error> {
+pub(super) fn admit(context: &Context, request: &LoadRequest, will_promote: bool) -> Result<Option<Restored>, Error> {
     if leftovers::can_be_completed(&mut live::session()?, request)? {
-        live::await_promotion(lead)?;
+        live::await_promotion(will_promote)?;
     }
     // A promotion ends the existing sessions.
     let mut session = live::session()?;
-    require_writable(&mut session, lead)?;
+    require_writable(&mut session, will_promote)?;
     if session.writable()?
-        && let Some(ended) = leftovers::settle(context, request)?
+        && let Some(resumed) = leftovers::settle(context, request)?
     {
-        return Ok(Some(ended));
+        return Ok(Some(resumed));
     }
     require_vacant(&mut session, &request.load)?;
     Ok(None)
 }
 
-/// The refusals of [`admit`], without its changes.
-pub(super) fn precheck(load: &Load, lead: bool) -> Result<(), Error> {
+/// Runs the checks of [`check_or_resume`] without changing anything.
+pub(super) fn precheck(load: &Load, will_promote: bool) -> Result<(), Error> {
     let mut session = live::session()?;
-    require_writable(&mut session, lead)?;
+    require_writable(&mut session, will_promote)?;
     // Undoing an interrupted load may free the destination.
     if super::staged::list_loads(&mut session)?.is_empty() { require_vacant(&mut session, load) } else { Ok(()) }
 }
 
-fn require_writable(session: &mut Session, lead: bool) -> Result<(), Error> {
-    if session.writable()? || lead { Ok(()) } else { Err(Error::Noted(Note::new("backup-load-not-writable"))) }
+fn require_writable(session: &mut Session, will_promote: bool) -> Result<(), Error> {
+    if session.writable()? || will_promote { Ok(()) } else { Err(Error::Noted(Note::new("backup-load-not-writable"))) }
 }
 
 /// Loads the requested data, and adds the result to `restored`.
 pub(super) fn load(
     context: &Context,
     (scratch, server): (&Scratch, &mut Session),
-    (request, lead): (&LoadRequest, bool),
+    (request, will_promote): (&LoadRequest, bool),
     mut restored: Restored,
 ) -> Result<Restored, Error> {
-    let what = display_name(&request.load);
+    let name = display_name(&request.load);
     let prepared = match &request.load.piece {
         LoadScope::Tables(list) => tables::prepare(scratch, server, list, request.load.replace)?,
         schemas => prepare_schemas(scratch, server, &schemas.schemas())?,
     };
     // Switch over only now, when the backup's content can no longer cause a refusal.
-    live::await_promotion(lead)?;
-    if let Some(ended) = leftovers::settle(context, request)? {
-        return Ok(ended);
+    live::await_promotion(will_promote)?;
+    if let Some(resumed) = leftovers::settle(context, request)? {
+        return Ok(resumed);
     }
     let mut session = live::long_session()?;
     require_vacant(&mut session, &request.load)?;
-    restored.loaded = Some(what.clone());
+    restored.loaded = Some(name.clone());
     restored.left_out.clone_from(&prepared.left_out);
     restored.events_off.clone_from(&prepared.events_off);
     restored.warnings.clone_from(&prepared.warnings);
     let mut change = plan_change(&mut session, request, &prepared)?;
     change.restored = restored;
 
-    let staged = Staged::begin(&mut session, &context.config.host, &what)?;
-    let mut alive = HeartbeatGuard::new(&staged);
+    let staged = Staged::begin(&mut session, &context.config.host, &name)?;
+    let mut heartbeat = HeartbeatGuard::new(&staged);
     let schemas: Vec<_> =
-        prepared.schemas.iter().enumerate().map(|(place, schema)| (schema.as_str(), staged.loading(place))).collect();
+        prepared.schemas.iter().enumerate().map(|(index, schema)| (schema.as_str(), staged.loading(index))).collect();
     let needs_writer = copy::copy(&context.config.host, scratch, &schemas).and_then(|recomputed| {
         let is_recomputed = |table: &&Move| {
             recomputed.iter().any(|id| id.schema == prepared.schemas[table.place] && id.table == table.aside)
@@ -94,15 +94,15 @@ pub(super) fn load(
         Ok(change.swap.changes_triggers() && writer::is_elsewhere(&mut session)?)
     });
     let outcome = if matches!(needs_writer, Ok(true)) {
-        drop(alive);
+        drop(heartbeat);
         let outcome = delegation::delegate(&staged, &context.config.host);
-        alive = HeartbeatGuard::new(&staged);
+        heartbeat = HeartbeatGuard::new(&staged);
         outcome
     } else {
         let result = needs_writer.and_then(|_| change.apply(&mut session, &staged));
         result.map_or_else(|error| change.recover(&staged, error.note()), |()| Outcome::Completed)
     };
-    let failure = |code, cause: Note| Error::Noted(Note::new(code).with("what", &what).with_note("error", &cause));
+    let failure = |code, cause: Note| Error::Noted(Note::new(code).with("what", &name).with_note("error", &cause));
     match outcome {
         Outcome::Completed => {}
         Outcome::RolledBack(cause) => {
@@ -111,23 +111,22 @@ pub(super) fn load(
         }
         Outcome::Interrupted(cause) => return Err(failure("backup-load-cut-off", cause)),
     }
-    drop(alive);
+    drop(heartbeat);
     // The loaded tables are live. A cleanup error does not fail the load, and the replaced data still exists.
     leftovers::finish(context, &staged, &change).or_else(|error| {
         tracing::warn!(%error, "cannot remove the replaced data");
-        let places =
-            || (0..change.schema_changes.len()).map(|place| staged.replaced(place)).collect::<Vec<_>>().join(", ");
-        Ok(Restored { kept: (!change.outgoing.is_empty()).then(places), ..change.restored })
+        let replaced_schemas =
+            || (0..change.schema_changes.len()).map(|index| staged.replaced(index)).collect::<Vec<_>>().join(", ");
+        Ok(Restored { kept: (!change.outgoing.is_empty()).then(replaced_schemas), ..change.restored })
     })
 }
 
-/// The display name of what is loaded.
 pub(super) fn display_name(load: &Load) -> String {
     match &load.piece {
         LoadScope::Tables(list) => {
             list.iter().map(|t| format!("{}.{}", t.schema, t.under)).collect::<Vec<_>>().join(", ")
         }
-        schemas => schemas.schemas().into_iter().map(|(_, under)| under).collect::<Vec<_>>().join(", "),
+        schemas => schemas.schemas().into_iter().map(|(_, new_name)| new_name).collect::<Vec<_>>().join(", "),
     }
 }
 
@@ -137,33 +136,34 @@ fn prepare_schemas(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &s
     // Check all schemas before changing any.
     let charsets: Vec<_> =
         schemas.iter().map(|(schema, _)| require_charset(server, schema)).collect::<Result<_, _>>()?;
-    for (place, ((schema, under), charset)) in schemas.iter().copied().zip(charsets).enumerate() {
+    for (index, ((schema, new_name), charset)) in schemas.iter().copied().zip(charsets).enumerate() {
         swap::discard_remains(server, schema)?;
-        // Events run on their own, so in a renamed copy they would change the data that the operator wants to inspect.
-        prepared.events_off.extend(restore_events(server, schema, schema != under)?);
+        // Disable events in a renamed copy: they would change the data that the operator wants to inspect.
+        prepared.events_off.extend(restore_events(server, schema, schema != new_name)?);
         let socket = scratch.socket();
-        let whole = SchemaScope { socket: &socket, schema, tables: None };
-        prepared.warnings.extend(adjust::drop_broken_triggers(server, &whole)?);
+        let scope = SchemaScope { socket: &socket, schema, tables: None };
+        prepared.warnings.extend(adjust::drop_broken_triggers(server, &scope)?);
         prepared.warnings.extend(adjust::advance_sequences(server, schema)?);
         prepared.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, None)?);
-        let (after, left_out) = Code::read(server, &whole)?;
+        let (after, left_out) = Code::read(server, &scope)?;
         prepared.left_out.extend(left_out);
         let tables = tables::names(server, schema)?;
-        if schema != under {
+        if schema != new_name {
             prepared.warnings.extend(adjust::detach(server, schema, &tables)?);
         }
         // Foreign keys between loaded schemas are copied unchanged, and would follow the replaced tables in the swap.
-        let comes = |k: &Key| k.to_schema != schema && schemas.iter().any(|(schema, _)| *schema == k.to_schema);
+        let is_between_loaded =
+            |k: &Key| k.to_schema != schema && schemas.iter().any(|(schema, _)| *schema == k.to_schema);
         let keys =
             if schemas.len() > 1 && !tables.is_empty() { Key::of_tables(server, schema, &tables)? } else { vec![] };
-        prepared.own_keys.extend(keys.into_iter().filter(comes));
-        let moved = |table: String| Move { schema: under.to_owned(), aside: table.clone(), table, place };
+        prepared.own_keys.extend(keys.into_iter().filter(is_between_loaded));
+        let moved = |table: String| Move { schema: new_name.to_owned(), aside: table.clone(), table, place: index };
         let incoming: Vec<Move> = tables.into_iter().map(moved).collect();
-        prepared.sequence_defaults.extend(take_sequence_defaults(server, schema, &incoming, (schema, under))?);
+        prepared.sequence_defaults.extend(take_sequence_defaults(server, schema, &incoming, (schema, new_name))?);
         prepared.incoming.extend(incoming);
         prepared.schemas.push(schema.to_owned());
         prepared.schema_changes.push(SchemaChange {
-            schema: under.to_owned(),
+            schema: new_name.to_owned(),
             is_new: false,
             charset: Some(charset),
             comment: Some(comment_of(server, schema)?),
@@ -175,7 +175,7 @@ fn prepare_schemas(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &s
     Ok(prepared)
 }
 
-/// Plans the change against the live database: the tables to replace, and what refers to them.
+/// Plans the change against the live database: the tables to replace, and the objects that refer to them.
 fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &PreparedLoad) -> Result<Change, Error> {
     let mut change = Change {
         request: request.clone(),
@@ -192,49 +192,56 @@ fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &Prepared
         rollback: None,
         outcome: None,
     };
-    for (place, destination) in change.schema_changes.iter_mut().enumerate() {
+    for (index, destination) in change.schema_changes.iter_mut().enumerate() {
         let present = tables::names(session, &destination.schema)?;
         let charset = charset_of(session, &destination.schema)?;
         destination.is_new = charset.is_none();
         if !destination.is_new {
-            let place =
+            let scope =
                 SchemaScope { socket: SOCKET, schema: &destination.schema, tables: destination.tables.as_deref() };
-            destination.before = Code::read(session, &place)?.0;
+            destination.before = Code::read(session, &scope)?.0;
         }
-        for (schema, under) in request.load.piece.schemas() {
-            if destination.is_new && destination.schema == under {
-                change.grants.extend(grants::copy_statements(session, schema, under)?);
+        for (schema, new_name) in request.load.piece.schemas() {
+            if destination.is_new && destination.schema == new_name {
+                change.grants.extend(grants::copy_statements(session, schema, new_name)?);
             }
         }
-        // An existing schema without tables was created for this load. If the cluster file names another character set,
-        // the next run reverts it.
-        let stays = destination.tables.is_some() || charset == destination.charset;
-        destination.charset.take_if(|_| !destination.is_new && stays);
+        // An existing schema without tables was created for this load. If the cluster file specifies another character
+        // set, the next run reverts it.
+        let keeps_charset = destination.tables.is_some() || charset == destination.charset;
+        destination.charset.take_if(|_| !destination.is_new && keeps_charset);
         let comment = comment_of(session, &destination.schema)?;
         destination.comment.take_if(|wanted| *wanted == comment);
         if !request.load.replace {
             continue;
         }
-        let goes = |table: &String| destination.tables.as_ref().is_none_or(|these| these.contains(table));
-        let going: Vec<String> = present.into_iter().filter(goes).collect();
+        let is_replaced = |table: &String| destination.tables.as_ref().is_none_or(|selected| selected.contains(table));
+        let replaced: Vec<String> = present.into_iter().filter(is_replaced).collect();
         // Creating the restored trigger would drop the live one.
-        if let Some((trigger, table)) = destination.after.conflicting_trigger(session, &destination.schema, &going)? {
+        if let Some((trigger, table)) =
+            destination.after.conflicting_trigger(session, &destination.schema, &replaced)?
+        {
             let note = Note::new("restore-trigger-name-taken").with("trigger", trigger);
             return Err(Error::Noted(note.with("table", format!("{}.{table}", destination.schema))));
         }
-        change.keys.extend(Key::referencing(session, &destination.schema, &going)?);
-        change.outgoing_keys.extend(Key::of_tables(session, &destination.schema, &going)?);
-        for table in going {
-            change.outgoing.push(Move { schema: destination.schema.clone(), aside: table.clone(), table, place });
+        change.keys.extend(Key::referencing(session, &destination.schema, &replaced)?);
+        change.outgoing_keys.extend(Key::of_tables(session, &destination.schema, &replaced)?);
+        for table in replaced {
+            change.outgoing.push(Move {
+                schema: destination.schema.clone(),
+                aside: table.clone(),
+                table,
+                place: index,
+            });
         }
     }
-    // The keys of tables that are replaced too leave with those tables.
-    let goes = |k: &Key| change.outgoing.iter().any(|m| m.schema == k.schema && m.table == k.table);
-    change.keys.retain(|k| !goes(k));
-    let stays = |k: &Key| !change.outgoing.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
-    change.outgoing_keys.retain(stays);
-    let comes = |k: &Key| change.incoming.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
-    if let Some(key) = change.keys.iter().find(|k| !comes(k)) {
+    // A referencing table that is also replaced takes its foreign keys with it.
+    let is_replaced = |k: &Key| change.outgoing.iter().any(|m| m.schema == k.schema && m.table == k.table);
+    change.keys.retain(|k| !is_replaced(k));
+    let refers_to_kept = |k: &Key| !change.outgoing.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
+    change.outgoing_keys.retain(refers_to_kept);
+    let refers_to_loaded = |k: &Key| change.incoming.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
+    if let Some(key) = change.keys.iter().find(|k| !refers_to_loaded(k)) {
         let note = Note::new("backup-load-referred").with("table", format!("{}.{}", key.schema, key.table));
         return Err(Error::Noted(note.with("refers", format!("{}.{}", key.to_schema, key.to_table))));
     }
@@ -246,10 +253,11 @@ fn require_vacant(session: &mut Session, load: &Load) -> Result<(), Error> {
     if let LoadScope::Tables(list) = &load.piece {
         return tables::require_vacant(session, list, load.replace);
     }
-    for (_, under) in load.piece.schemas().into_iter().filter(|_| !load.replace) {
-        let query = format!("SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = {}", literal(under));
+    for (_, new_name) in load.piece.schemas().into_iter().filter(|_| !load.replace) {
+        let query =
+            format!("SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = {}", literal(new_name));
         if session.first::<u64>(&query)?.is_some_and(|tables| tables > 0) {
-            return Err(Error::Noted(Note::new("backup-load-occupied").with("schema", under)));
+            return Err(Error::Noted(Note::new("backup-load-occupied").with("schema", new_name)));
         }
     }
     Ok(())

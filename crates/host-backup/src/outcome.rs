@@ -24,9 +24,9 @@ fn file() -> PathBuf {
     Path::new(wire::STATE_DIR).join(FILE)
 }
 
-fn write(noted: &RestoreRecord) {
+fn write(record: &RestoreRecord) {
     // A connected CLI gets the result anyway. A full disk must not abort a restore that may be the fix.
-    let text = serde_json::to_vec(noted).unwrap_or_default();
+    let text = serde_json::to_vec(record).unwrap_or_default();
     if let Err(error) = store::replace(&file(), &text, 0o600) {
         tracing::warn!(%error, "cannot record the result of the restore");
     }
@@ -34,30 +34,30 @@ fn write(noted: &RestoreRecord) {
 
 /// Runs `work`. The record exists while it runs, and remains if it fails after the CLI has disconnected.
 pub(super) fn run_recorded<T>(
-    what: &str,
-    alone: &dyn Fn() -> bool,
+    name: &str,
+    is_abandoned: &dyn Fn() -> bool,
     work: impl FnOnce() -> Result<T, Error>,
 ) -> Result<T, Error> {
-    let note = |failed| RestoreRecord { what: what.to_owned(), pid: std::process::id(), failed };
-    write(&note(None));
-    let done = work();
-    match &done {
-        Err(error) if alone() => write(&note(Some(error.note()))),
+    let record = |failed| RestoreRecord { what: name.to_owned(), pid: std::process::id(), failed };
+    write(&record(None));
+    let result = work();
+    match &result {
+        Err(error) if is_abandoned() => write(&record(Some(error.note()))),
         _ => drop(fs::remove_file(file())),
     }
-    done
+    result
 }
 
 /// Adds the recorded outcome to the database's probe result.
-pub(super) fn add_readings(seen: ProbeResult) -> ProbeResult {
+pub(super) fn add_readings(result: ProbeResult) -> ProbeResult {
     match json_file::read(file()) {
         Some(RestoreRecord { what, failed: Some(error), .. }) => {
             let note = Note::new("restore-failed").with("what", what).with_note("error", &error);
-            seen.reading(RESTORE_FAILED, serde_json::to_string(&note).unwrap_or_default())
+            result.reading(RESTORE_FAILED, serde_json::to_string(&note).unwrap_or_default())
         }
         Some(RestoreRecord { what, pid, failed: None }) if Path::new("/proc").join(pid.to_string()).exists() => {
-            seen.reading(RESTORE_UNDER_WAY, what)
+            result.reading(RESTORE_UNDER_WAY, what)
         }
-        _ => seen,
+        _ => result,
     }
 }

@@ -34,15 +34,15 @@ fn latest(context: &Context) -> Result<Option<BackupRecord>, Error> {
 pub(super) fn archive_logs(context: &Context) -> Result<Option<i64>, Error> {
     let (Some(agents), Target::Directory(_)) = (agent::replication(), &context.target) else { return Ok(None) };
     let since_s = latest(context)?.map_or(0, |record| record.begun_s);
-    let there: Vec<Binlog> =
+    let archived: Vec<Binlog> =
         context.binlogs()?.into_iter().filter(|l| l.cluster == context.credentials.cluster).collect();
-    let last = |host: &str| there.iter().filter(|l| l.host == host).max_by_key(|l| (l.from_s, l.sequence));
+    let last = |host: &str| archived.iter().filter(|l| l.host == host).max_by_key(|l| (l.from_s, l.sequence));
     let mut hosts: Vec<_> = agents.addresses.iter().filter(|(host, _)| **host != context.config.host).collect();
-    // Prefer the host whose archived logs reach furthest.
+    // Prefer the host with the most recent archived log.
     hosts.sort_by_key(|(host, _)| std::cmp::Reverse(last(host).map(|l| l.to_s)));
     let Access { ca, certificate, key, .. } = agents.etcd;
     let trust = Trust { ca, certificate, key };
-    let mut failed = None;
+    let mut last_error = None;
     for (host, address) in hosts {
         let donor = Donor { host: host.clone(), address: (*address, agents.copy_port).into() };
         let wanted = LogSelection { since_s, after: last(host).map(|l| (l.from_s, l.sequence)) };
@@ -57,8 +57,8 @@ pub(super) fn archive_logs(context: &Context) -> Result<Option<i64>, Error> {
         });
         match fetched {
             Ok(()) => return Ok(until_s),
-            Err(error) => failed = Some(error),
+            Err(error) => last_error = Some(error),
         }
     }
-    failed.map_or(Ok(None), Err)
+    last_error.map_or(Ok(None), Err)
 }

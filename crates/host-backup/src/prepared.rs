@@ -7,7 +7,7 @@ use wire::Note;
 
 use super::change::{Move, SchemaChange, SequenceDefault};
 
-/// What is copied from the restored server, and the metadata that the swap needs.
+/// The tables to copy from the restored server, and the metadata that the swap needs.
 #[derive(Default)]
 pub(super) struct PreparedLoad {
     /// The schemas of the restored server whose tables are copied.
@@ -24,8 +24,8 @@ pub(super) struct PreparedLoad {
     pub warnings: Vec<Note>,
 }
 
-/// Removes and returns the column defaults that use a sequence, which are set last. They name the sequence with its
-/// schema, such a table can be created only if the sequence exists, and no other table may be used while rows are
+/// Removes and returns the column defaults that use a sequence, which are set last: they refer to the sequence by its
+/// schema, a table with one can be created only if the sequence exists, and no other table may be used while rows are
 /// loaded. `old` and `new` are the schema's names.
 pub(super) fn take_sequence_defaults(
     server: &mut Session,
@@ -39,12 +39,17 @@ pub(super) fn take_sequence_defaults(
         literal(from)
     ))?;
     let mut taken = Vec::new();
-    for (aside, column, default) in columns {
-        let Some(place) = incoming.iter().find(|m| m.aside == aside) else { continue };
-        let table = format!("{}.{}", quote(from), quote(&aside));
+    for (staging_name, column, default) in columns {
+        let Some(table_move) = incoming.iter().find(|m| m.aside == staging_name) else { continue };
+        let table = format!("{}.{}", quote(from), quote(&staging_name));
         server.change(&format!("ALTER TABLE {table} ALTER COLUMN {} DROP DEFAULT", quote(&column)))?;
         let default = default.replace(&format!("{}.", quote(old)), &format!("{}.", quote(new)));
-        taken.push(SequenceDefault { schema: place.schema.clone(), table: place.table.clone(), column, default });
+        taken.push(SequenceDefault {
+            schema: table_move.schema.clone(),
+            table: table_move.table.clone(),
+            column,
+            default,
+        });
     }
     Ok(taken)
 }

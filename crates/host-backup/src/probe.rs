@@ -10,21 +10,25 @@ use wire::Note;
 use wire::backup::{BackupHistory, BackupStatus, STATUS};
 use wire::transfer::Kind;
 
-/// The agent's unit hides these directories, so only the timers' status counts for them.
+/// The agent's systemd unit hides these directories, so the probe relies on the timers' status for them.
 const HIDDEN: [&str; 5] = ["/home", "/root", "/run/user", "/tmp", "/var/tmp"];
 /// If binary logs are archived at least this often, a single failure is not reported.
 const SHORT_INTERVAL_S: u64 = 600;
 
 pub fn fresh(path: &Path, interval_s: u64, directory: Option<&Path>, binlogs_every_s: Option<u64>) -> ProbeResult {
-    let seen = probe_status_file(path, directory, |status, now_s| {
+    let result = probe_status_file(path, directory, |status, now_s| {
         evaluate_database(status, interval_s, binlogs_every_s, now_s)
     });
-    fail_if_diverged(seen, crate::is_diverged())
+    fail_if_diverged(result, crate::is_diverged())
 }
 
 /// However recent the last backup is, a diverged replica cannot take the next one.
-fn fail_if_diverged(seen: ProbeResult, diverged: bool) -> ProbeResult {
-    if diverged { ProbeResult { ok: false, note: Some(Note::new("backup-replica-diverged")), ..seen } } else { seen }
+fn fail_if_diverged(result: ProbeResult, diverged: bool) -> ProbeResult {
+    if diverged {
+        ProbeResult { ok: false, note: Some(Note::new("backup-replica-diverged")), ..result }
+    } else {
+        result
+    }
 }
 
 pub fn snapshots(directory: Option<&Path>) -> ProbeResult {
@@ -55,11 +59,11 @@ fn probe_status_file(
         None => status.gone.clone(),
     };
     let status = BackupStatus { gone, ..status };
-    let seen = evaluate(&status, time::OffsetDateTime::now_utc().unix_timestamp());
-    let seen = [Kind::DatabaseBackup, Kind::FilesBackup].into_iter().fold(seen, host_system::transfer::report);
+    let result = evaluate(&status, time::OffsetDateTime::now_utc().unix_timestamp());
+    let result = [Kind::DatabaseBackup, Kind::FilesBackup].into_iter().fold(result, host_system::transfer::report);
     let full = directory.filter(|d| is_visible(d) && host_system::disk::is_full(d));
     let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
-    ProbeResult { note: full.or(seen.note.clone()), ..seen }
+    ProbeResult { note: full.or(result.note.clone()), ..result }
 }
 
 fn is_visible(directory: &Path) -> bool {
@@ -93,7 +97,7 @@ fn failed_files(status: &BackupStatus) -> Option<Note> {
 fn evaluate_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeResult {
     // A target that was never reached has no time from which a backup could be late.
     let unreached = || failed_files(status).filter(|_| status.files_s.is_none());
-    let seen = match status.gone.clone().or_else(|| late_files(status, interval_s, now_s)).or_else(unreached) {
+    let result = match status.gone.clone().or_else(|| late_files(status, interval_s, now_s)).or_else(unreached) {
         Some(note) => ProbeResult::bad(note),
         None => ProbeResult { note: failed_files(status), ..ProbeResult::good() },
     };
@@ -101,11 +105,11 @@ fn evaluate_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeRe
         .files_s
         .filter(|_| !status.files_awaited)
         .into_iter()
-        .fold(seen, |seen, at_s| seen.reading("files", format_timestamp(at_s)))
+        .fold(result, |result, at_s| result.reading("files", format_timestamp(at_s)))
 }
 
 fn evaluate_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
-    let seen = match status.gone.clone().or_else(|| late_snapshots(status, 0, now_s)) {
+    let result = match status.gone.clone().or_else(|| late_snapshots(status, 0, now_s)) {
         Some(note) => ProbeResult::bad(note),
         None => ProbeResult { note: status.trouble.clone().filter(|_| !status.first_trouble), ..ProbeResult::good() },
     };
@@ -113,7 +117,7 @@ fn evaluate_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
     readings
         .into_iter()
         .filter_map(|(name, at_s)| Some((name, format_timestamp(at_s?))))
-        .fold(seen, |seen, (name, at)| seen.reading(name, at))
+        .fold(result, |result, (name, at)| result.reading(name, at))
 }
 
 fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, now_s: i64) -> ProbeResult {
@@ -121,13 +125,13 @@ fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Op
         return evaluate_snapshots(status, now_s);
     }
     let failed = status.failed.as_ref();
-    let describe = |why: Option<&Note>| why.map_or_else(|| "-".to_owned(), ToString::to_string);
-    let (why, why_none) =
+    let describe = |error: Option<&Note>| error.map_or_else(|| "-".to_owned(), ToString::to_string);
+    let (error, backup_error) =
         (describe(status.trouble.as_ref()), describe(failed.map(|f| &f.why).or(status.trouble.as_ref())));
     let late = binlogs_every_s.and_then(|every_s| binlogs_late(status, every_s, now_s));
     let snapshots = late_snapshots(status, binlogs_every_s.unwrap_or_default(), now_s);
     let files = late_files(status, interval_s, now_s);
-    let mut seen = match freshness(status, interval_s, now_s) {
+    let mut result = match freshness(status, interval_s, now_s) {
         _ if status.gone.is_some() => ProbeResult { note: status.gone.clone(), ..ProbeResult::default() },
         _ if status.database_history == BackupHistory::Lost => ProbeResult::bad(Note::new("backups-lost")),
         Freshness::Fresh if late.is_some() && status.gap_s.is_some() => {
@@ -138,7 +142,7 @@ fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Op
             let note = Note::new("backup-binlogs-late")
                 .with("at", format_timestamp(at_s))
                 .with("minutes", (now_s - at_s) / 60);
-            ProbeResult::bad(note.with("error", why))
+            ProbeResult::bad(note.with("error", error))
         }
         Freshness::Fresh if snapshots.is_some() => ProbeResult { note: snapshots, ..ProbeResult::default() },
         Freshness::Fresh if files.is_some() => ProbeResult { note: files, ..ProbeResult::default() },
@@ -147,30 +151,31 @@ fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Op
                 Note::new("backup-failed-last").with("at", format_timestamp(f.at_s)).with_note("error", &f.why)
             });
             let failed = failed.or_else(|| failed_files(status));
-            // If a server restart interrupted the archiving, the next run makes up for it.
-            let passing = status.first_trouble && binlogs_every_s.is_some_and(|every_s| every_s <= SHORT_INTERVAL_S);
-            ProbeResult { note: status.trouble.clone().filter(|_| !passing).or(failed), ..ProbeResult::good() }
+            // If a server restart interrupted the archiving, the next run catches up.
+            let is_transient =
+                status.first_trouble && binlogs_every_s.is_some_and(|every_s| every_s <= SHORT_INTERVAL_S);
+            ProbeResult { note: status.trouble.clone().filter(|_| !is_transient).or(failed), ..ProbeResult::good() }
         }
         Freshness::NeverVerified(since_s) => {
-            let made = status.latest_s.map_or_else(|| "-".to_owned(), format_timestamp);
-            let note = Note::new("backup-never-verified").with("since", format_timestamp(since_s)).with("made", made);
-            ProbeResult::bad(note.with("error", why_none))
+            let latest = status.latest_s.map_or_else(|| "-".to_owned(), format_timestamp);
+            let note = Note::new("backup-never-verified").with("since", format_timestamp(since_s)).with("made", latest);
+            ProbeResult::bad(note.with("error", backup_error))
         }
         Freshness::Stale(at_s) => ProbeResult::bad(
             Note::new("backup-stale")
                 .with("at", format_timestamp(at_s))
                 .with("hours", (now_s - at_s) / 3600)
-                .with("error", why_none),
+                .with("error", backup_error),
         ),
     };
     let readings = [("latest", status.latest_s), ("verified", status.verified_s), ("binlogs", status.binlogs_s)];
-    let beside = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s), ("files", status.files_s)];
-    for (name, at_s) in readings.into_iter().chain(beside) {
+    let other_readings = [("etcd", status.etcd_s), ("kubernetes", status.kubernetes_s), ("files", status.files_s)];
+    for (name, at_s) in readings.into_iter().chain(other_readings) {
         if let Some(at_s) = at_s {
-            seen = seen.reading(name, format_timestamp(at_s));
+            result = result.reading(name, format_timestamp(at_s));
         }
     }
-    seen
+    result
 }
 
 #[cfg(test)]
@@ -178,7 +183,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_files_probe_fails_after_two_intervals_or_if_the_target_was_never_reached() {
+    fn the_files_probe_fails_after_two_intervals_or_on_an_unreachable_target() {
         const DAY: i64 = 86_400;
         let describe = |files_s: Option<i64>, failed: bool| {
             let files_failed = failed.then(|| wire::backup::FailedBackup { at_s: 9 * DAY, why: Note::new("x") });
@@ -223,20 +228,24 @@ mod tests {
         assert_eq!(code(&BackupStatus { etcd_s: Some(999 - 3 * 3600), ..fresh.clone() }), "snapshots-late");
         let late = BackupStatus { etcd_s: Some(1000), kubernetes_s: Some(999 - 3 * 3600), ..fresh.clone() };
         assert_eq!(code(&late), "kubernetes-snapshots-late");
-        let alone = BackupStatus { kubernetes_s: Some(900), ..BackupStatus::default() };
-        assert_eq!(code(&BackupStatus { snapshots_alone: true, ..alone.clone() }), "", "no backup was owed so far");
-        assert_eq!([&alone, &late].map(|status| evaluate_snapshots(status, 1000).ok), [true, false]);
+        let snapshots_only = BackupStatus { kubernetes_s: Some(900), ..BackupStatus::default() };
+        assert_eq!(
+            code(&BackupStatus { snapshots_alone: true, ..snapshots_only.clone() }),
+            "",
+            "no database backup was due yet"
+        );
+        assert_eq!([&snapshots_only, &late].map(|status| evaluate_snapshots(status, 1000).ok), [true, false]);
         let failed = Some(wire::backup::FailedBackup { at_s: 950, why: Note::new("x") });
         assert_eq!(code(&BackupStatus { files_s: Some(1000 - 2 * 86_400), ..fresh.clone() }), "");
         assert_eq!(code(&BackupStatus { files_s: Some(999 - 2 * 86_400), ..fresh.clone() }), "files-late");
         assert_eq!(code(&BackupStatus { files_failed: failed.clone(), ..fresh.clone() }), "files-failed");
         assert_eq!(code(&BackupStatus { failed, ..fresh.clone() }), "backup-failed-last");
-        let troubled = BackupStatus { verified_s: Some(900), trouble: Some(Note::new("x")), ..base };
-        let once = BackupStatus { first_trouble: true, ..troubled.clone() };
-        assert_eq!((code(&once).as_str(), code(&troubled).as_str()), ("", "x"));
+        let failing = BackupStatus { verified_s: Some(900), trouble: Some(Note::new("x")), ..base };
+        let once = BackupStatus { first_trouble: true, ..failing.clone() };
+        assert_eq!((code(&once).as_str(), code(&failing).as_str()), ("", "x"));
         assert!(evaluate_database(&once, 100, Some(3600), 1000).note.is_some(), "the next transfer is an hour away");
-        let seen = evaluate_database(&troubled, 100, Some(60), 1000);
-        assert!(seen.ok && seen.note.is_some(), "one failed attempt is worth a word, not an alarm");
+        let seen = evaluate_database(&failing, 100, Some(60), 1000);
+        assert!(seen.ok && seen.note.is_some(), "one failed attempt is a warning, not a failure");
     }
 
     #[test]

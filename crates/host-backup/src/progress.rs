@@ -25,7 +25,7 @@ pub(super) fn stage_of(name: &'static str, total: u64) {
     TOTAL.store(total, Ordering::Relaxed);
 }
 
-/// Begins the upload of a backup. The meter shows it in `status` too, because a scheduled backup has no waiting command.
+/// Starts the upload stage. The meter also reports it in `status`, because no CLI waits for a scheduled backup.
 pub(super) fn upload(kind: Kind, estimate: Option<u64>) -> Meter {
     stage_of("copy", estimate.unwrap_or(0));
     Meter::start(kind, estimate)
@@ -50,7 +50,7 @@ pub(super) fn read() -> BackupReply {
     BackupReply::Progress { stage, bytes: bytes(), total }
 }
 
-/// Counts what is written through it.
+/// Adds the written bytes to the progress.
 pub(super) struct Counted<W>(pub W);
 
 impl<W: Write> Write for Counted<W> {

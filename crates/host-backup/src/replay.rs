@@ -34,28 +34,28 @@ pub(super) fn replay(
     keys: &Secret,
 ) -> Result<(Window, usize), Error> {
     let position = position(scratch, record);
-    let own = logs.first().is_some_and(|l| l.host == record.host);
-    let begin = position.at.filter(|(sequence, _)| own && logs.iter().any(|l| l.sequence == *sequence));
+    let is_same_host = logs.first().is_some_and(|l| l.host == record.host);
+    let begin = position.at.filter(|(sequence, _)| is_same_host && logs.iter().any(|l| l.sequence == *sequence));
     let before = || Error::Noted(Note::new("backup-before").with("backup", &record.name).with("ended", &position.gtid));
     let mut window = Window::new(&position, begin.is_some(), until).map_err(|_| before())?;
-    let (mut applying, mut taken): (Option<RelayLog>, _) = (None, 0);
+    let (mut applying, mut logs_read): (Option<RelayLog>, _) = (None, 0);
     for log in logs.iter().filter(|l| begin.is_none_or(|(first, _)| l.sequence >= first)) {
         if window.ended() {
             break;
         }
         let from = begin.filter(|(first, _)| *first == log.sequence).map_or(0, |(_, offset)| offset);
-        taken += 1;
+        logs_read += 1;
         let before = window.transactions;
         let path = RelayLog::file(scratch, log);
         let file = fs::File::create(&path).map_err(Error::file("cannot write", &path))?;
         resources::set_owner(&file, "mysql", "mysql")?;
         let object = log.object();
-        let mut sieve = BinlogFilter::new(BufWriter::new(SpaceCheckedFile { file, since: 0 }), &mut window, from);
+        let mut filter = BinlogFilter::new(BufWriter::new(SpaceCheckedFile { file, since: 0 }), &mut window, from);
         let identity = backup_keys::find_object_key(context, &object, keys)?.unwrap_or_else(|| keys.clone());
-        let opened = seal::open(context.target.read(&object)?, &object, &identity, &mut sieve);
+        let opened = seal::open(context.target.read(&object)?, &object, &identity, &mut filter);
         // The MAC at the end of the object is verified before anything is applied.
         opened.map_err(|e| require_reserve().err().unwrap_or_else(|| sealing::seal_error(context, &object, e)))?;
-        sieve.finish().map_err(Error::file("cannot use", &path))?;
+        filter.finish().map_err(Error::file("cannot use", &path))?;
         if let Some(earlier) = applying.take() {
             earlier.end(session)?;
         }
@@ -71,7 +71,7 @@ pub(super) fn replay(
     if window.missed() {
         return Err(Error::Noted(Note::new("backup-no-such-transaction").with("reached", window.gtid())));
     }
-    Ok((window, taken))
+    Ok((window, logs_read))
 }
 
 /// Verifies logs by reading them, without applying anything. Skips logs that are encrypted with an earlier key.
@@ -80,10 +80,10 @@ pub(super) fn read(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<
         let object = log.object();
         let Some(identity) = backup_keys::find_object_key(context, &object, keys)? else { continue };
         let mut window = Window::everything();
-        let mut sieve = BinlogFilter::new(Counted(io::sink()), &mut window, 0);
-        let opened = context.target.read(&object).map(|from| seal::open(from, &object, &identity, &mut sieve));
+        let mut filter = BinlogFilter::new(Counted(io::sink()), &mut window, 0);
+        let opened = context.target.read(&object).map(|from| seal::open(from, &object, &identity, &mut filter));
         let read = match opened? {
-            Ok(_) => sieve.finish().map(|_| ()).map_err(|e| Error::Damaged(e.to_string())),
+            Ok(_) => filter.finish().map(|_| ()).map_err(|e| Error::Damaged(e.to_string())),
             Err(error) => Err(sealing::seal_error(context, &object, error)),
         };
         read.map_err(|e| Error::Noted(Note::new("backup-log-unreadable").with("object", &object).with("error", e)))?;
@@ -136,7 +136,7 @@ impl RelayLog {
     /// Waits until the log is applied, and then removes the source and its files.
     fn end(self, session: &mut Session) -> Result<(), Error> {
         let source = literal(&self.source);
-        let done = progress::bytes();
+        let bytes_before = progress::bytes();
         loop {
             let status = session.named(&format!("SHOW SLAVE {source} STATUS"))?.pop().unwrap_or_default();
             let field = |name: &str| status.get(name).map(String::as_str).unwrap_or_default();
@@ -144,11 +144,11 @@ impl RelayLog {
                 let note = Note::new("backup-replay-failed").with("log", &self.source);
                 return Err(Error::Noted(note.with("error", sanitize_line(field("last_sql_error")))));
             }
-            let at: u64 = field("relay_log_pos").parse().unwrap_or_default();
-            let here = self.path.file_name().is_some_and(|n| n.to_string_lossy() == field("relay_log_file"));
-            progress::set(done + if here { at.min(self.bytes) } else { self.bytes });
+            let offset: u64 = field("relay_log_pos").parse().unwrap_or_default();
+            let is_current_file = self.path.file_name().is_some_and(|n| n.to_string_lossy() == field("relay_log_file"));
+            progress::set(bytes_before + if is_current_file { offset.min(self.bytes) } else { self.bytes });
             require_reserve()?;
-            if !here || at >= self.bytes || field("slave_sql_running_state").contains(READ_ALL) {
+            if !is_current_file || offset >= self.bytes || field("slave_sql_running_state").contains(READ_ALL) {
                 break;
             }
             std::thread::sleep(POLL_INTERVAL);

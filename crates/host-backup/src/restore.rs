@@ -24,7 +24,7 @@ struct RestoreJob<'a> {
     backup: &'a str,
     until: &'a Until,
     keys: &'a Secret,
-    /// What to load, and whether this host becomes the primary for that.
+    /// The data to load, and whether this host becomes the primary for that.
     load: Option<(&'a Load, bool)>,
     trial: bool,
 }
@@ -47,10 +47,15 @@ pub(super) fn restore(
 
 /// Runs every check that does not need the restored data. The restore repeats them, because the operator may take long
 /// to confirm it.
-pub(super) fn precheck(context: &Context, request: &LoadRequest, keys: &Secret, lead: bool) -> Result<(), Error> {
+pub(super) fn precheck(
+    context: &Context,
+    request: &LoadRequest,
+    keys: &Secret,
+    will_promote: bool,
+) -> Result<(), Error> {
     let (parsed, listed) = context.backup(&request.backup)?;
     backup_keys::find_backup_key(context, &parsed, keys)?;
-    load::precheck(&request.load, lead)?;
+    load::precheck(&request.load, will_promote)?;
     if leftovers::can_be_completed(&mut live::session()?, request)? {
         return Ok(());
     }
@@ -76,28 +81,29 @@ fn ship_current_log(context: &Context) {
 }
 
 fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
-    let begun = Instant::now();
+    let started = Instant::now();
     let RestoreJob { backup: name, until, keys, load: wanted, trial } = *job;
     let (parsed, listed) = context.backup(name)?;
     let identity = &backup_keys::find_backup_key(context, &parsed, keys)?;
-    let request = wanted
-        .map(|(load, lead)| (LoadRequest { backup: name.to_owned(), until: until.clone(), load: load.clone() }, lead));
-    let took = |restored: Restored| Restored {
-        took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX),
+    let request = wanted.map(|(load, will_promote)| {
+        (LoadRequest { backup: name.to_owned(), until: until.clone(), load: load.clone() }, will_promote)
+    });
+    let with_duration = |restored: Restored| Restored {
+        took_ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX),
         ..restored
     };
-    if let Some((request, lead)) = &request
-        && let Some(ended) = load::admit(context, request, *lead)?
+    if let Some((request, will_promote)) = &request
+        && let Some(ended) = load::admit(context, request, *will_promote)?
     {
         // The interrupted restore has left its scratch server's data.
         Scratch::discard()?;
-        return Ok(took(ended));
+        return Ok(with_duration(ended));
     }
     if let Some((request, _)) = &request {
         contents::admit(context, &parsed, until, &request.load, keys)?;
     }
     // Take and verify the safety backup before any live data is replaced.
-    let mut saved = match &request {
+    let mut safety_backup = match &request {
         Some((request, _)) if request.load.replace => Some(safety::SafetyBackup::take(context, keys)?),
         _ => None,
     };
@@ -132,19 +138,19 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
         check::require_canary(&mut session, name)?;
     }
     progress::stage("replay");
-    let (reached, taken) = replay::replay(context, (&scratch, &mut session), (&listed.record, &logs), until, keys)?;
+    let (reached, logs_read) = replay::replay(context, (&scratch, &mut session), (&listed.record, &logs), until, keys)?;
     progress::stage("check");
     let checked = check::check(&mut session)?;
     let mut restored = Restored {
         backup: name.to_owned(),
         host: context.config.host.clone(),
         schemas: checked.schemas,
-        binlogs: taken,
+        binlogs: logs_read,
         binlogs_of: logs.first().map(|b| b.host.clone()),
         gtid: reached.gtid(),
         reached_s: reached.reached_s,
         checked: checked.tables,
-        saved_as: saved.as_ref().map(|s| s.name.to_string()),
+        saved_as: safety_backup.as_ref().map(|s| s.name.to_string()),
         diverged: listed.record.diverged,
         other_time_zone: listed
             .record
@@ -153,15 +159,15 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
             .filter(|zone| time_zone::pinned().is_some_and(|own| time_zone::differ(zone, &own))),
         ..Restored::default()
     };
-    if let Some((request, lead)) = &request {
-        let loaded = load::load(context, (&scratch, &mut session), (request, *lead), restored);
-        safety::retain_if_needed(saved.as_mut(), &loaded);
+    if let Some((request, will_promote)) = &request {
+        let loaded = load::load(context, (&scratch, &mut session), (request, *will_promote), restored);
+        safety::retain_if_needed(safety_backup.as_mut(), &loaded);
         restored = loaded.map_err(|error| contents::explain(context, &parsed, &request.load, keys, error))?;
         accounts::restore(&mut session, &request.load.accounts)?;
     }
     progress::stage("remove");
     drop((session, scratch));
-    Ok(took(restored))
+    Ok(with_duration(restored))
 }
 
 /// Explains why the recovery target cannot be reached.
@@ -176,7 +182,7 @@ fn gap_error(record: &BackupRecord, until: &Until, gap: Gap) -> Error {
     Error::Noted(mark_future_target(note, until, now_s()))
 }
 
-/// A future target is probably a local time. Advising the end of the logs would then replay the accident too.
+/// A future target is probably a local time. Suggesting the end of the logs instead would replay the accident too.
 fn mark_future_target(note: Note, until: &Until, now_s: i64) -> Note {
     match until {
         Until::Time(at_s) if *at_s > now_s => {
@@ -209,7 +215,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_future_target_gets_an_example_with_an_offset() {
+    fn only_a_future_recovery_target_gets_a_time_zone_hint() {
         let gap = || Note::new("backup-gap");
         let note = mark_future_target(gap(), &Until::Time(86_400), 60_000);
         assert_eq!([&note.code, &note.args["when"]], ["backup-gap", "future"]);

@@ -39,7 +39,7 @@ pub(super) fn retain_if_needed(safety: Option<&mut SafetyBackup<'_>>, loaded: &R
         safety.held = match loaded {
             Ok(restored) => !restored.ended,
             Err(_) => {
-                !matches!(live::session().map(|mut s| staged::list_loads(&mut s)), Ok(Ok(left)) if left.is_empty())
+                !matches!(live::session().map(|mut s| staged::list_loads(&mut s)), Ok(Ok(loads)) if loads.is_empty())
             }
         };
     }

@@ -4,7 +4,7 @@ use host_database::mariadb::{Session, literal};
 use host_system::Error;
 use wire::Note;
 
-/// What to read: a schema on the server at `socket`. With `tables`, only the triggers of those tables.
+/// A schema on the server at `socket`. If `tables` is set, only the triggers of those tables are in scope.
 pub(super) struct SchemaScope<'a> {
     pub socket: &'a str,
     pub schema: &'a str,

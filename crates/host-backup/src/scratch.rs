@@ -12,7 +12,7 @@ use host_system::command::{self, Running};
 use host_system::{Error, resources};
 use wire::{Note, code};
 
-/// Its directory is in the state directory, and is as large as the data.
+/// The instance's name. Its directory is in the state directory, and is as large as the data.
 const NAME: &str = "scratch";
 /// The prefix of the relay log files.
 pub(super) const RELAY: &str = "relay";
@@ -101,7 +101,7 @@ pub(super) fn require_reserve() -> Result<(), Error> {
     require_space(RESERVED_BYTES)
 }
 
-/// A quarter of what the host has free, within the scratch server's limit.
+/// A quarter of the host's available memory, within the scratch server's limit.
 fn buffer_pool_mib() -> u64 {
     (host_system::kernel::available_memory_mib() / 4).clamp(128, 1024)
 }
@@ -114,12 +114,12 @@ fn data_options() -> Vec<String> {
 
 /// Makes the server's account the owner of a directory tree.
 fn chown_to_mysql(directory: &Path) -> Result<(), Error> {
-    let mut open = vec![directory.to_owned()];
-    while let Some(path) = open.pop() {
+    let mut pending = vec![directory.to_owned()];
+    while let Some(path) = pending.pop() {
         for entry in fs::read_dir(&path).map_err(Error::file("cannot read", &path))?.flatten() {
             let kind = entry.file_type().map_err(Error::file("cannot inspect", entry.path()))?;
             if kind.is_dir() {
-                open.push(entry.path());
+                pending.push(entry.path());
             } else if kind.is_file() {
                 let file = fs::File::open(entry.path()).map_err(Error::file("cannot open", entry.path()))?;
                 resources::set_owner(&file, "mysql", "mysql")?;

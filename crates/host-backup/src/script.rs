@@ -16,10 +16,10 @@ use wire::sql::quoted_string;
 use super::live::LOCK_WAIT_S;
 use super::schema::{SchemaScope, charset_clause, charset_of};
 
-/// Begins the lines that give a schema the collation with which the following programs were created.
+/// The prefix of the lines that set the schema collation with which the following programs were created.
 const CHANGES_SCHEMA: &str = "ALTER DATABASE ";
-/// How the client reports a definition that no retry can create: an unknown column, a syntax error, a missing table, an
-/// unknown function or an invalid view.
+/// The client's errors for a definition that no retry can create: an unknown column, a syntax error, a missing table,
+/// an unknown function or an invalid view.
 const REJECTIONS: [&str; 6] =
     ["ERROR 1054 ", "ERROR 1064 ", "ERROR 1146 ", "ERROR 1305 ", "ERROR 1356 ", "ERROR 1630 "];
 
@@ -43,13 +43,13 @@ struct Program {
 impl Program {
     fn read(session: &mut Session, schema: &str, (kind, name): &(String, String)) -> Result<Self, SessionError> {
         let query = format!("SHOW CREATE {kind} {}", qualified(schema, name));
-        // Before MariaDB 11.4, only the Oracle mode knows packages.
+        // Before MariaDB 11.4, only the Oracle mode supports packages.
         let mode = if kind.starts_with("PACKAGE") { "'ORACLE'" } else { "''" };
         let settings = [("character_set_results", "binary"), ("sql_mode", mode)];
         let mut columns = session.with_settings(&settings, |session| session.first_as_bytes(&query))?;
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         let time_zone = (kind == "EVENT" && columns.len() > 2).then(|| text(&columns.remove(2)));
-        let [_, sql_mode, statement, client, connection, of_schema, ..] = columns.as_slice() else {
+        let [_, sql_mode, statement, client, connection, schema_collation_bytes, ..] = columns.as_slice() else {
             return Err(SessionError::unexpected(format!("{query} returned no definition")));
         };
         Ok(Self {
@@ -58,7 +58,7 @@ impl Program {
             time_zone,
             client_charset: text(client),
             connection_collation: text(connection),
-            schema_collation: text(of_schema),
+            schema_collation: text(schema_collation_bytes),
         })
     }
 
@@ -96,8 +96,8 @@ pub(super) fn dump_programs(session: &mut Session, schema: &str, names: &[(Strin
 }
 
 /// `mariadb-dump` creates placeholders first, so views can depend on each other in any order.
-pub(super) fn dump_views(place: &SchemaScope<'_>, names: &[(String, String)]) -> Result<String, Error> {
-    let socket = format!("--socket={}", place.socket);
+pub(super) fn dump_views(scope: &SchemaScope<'_>, names: &[(String, String)]) -> Result<String, Error> {
+    let socket = format!("--socket={}", scope.socket);
     let mut arguments = vec![
         "--no-defaults",
         "--user=root",
@@ -105,21 +105,21 @@ pub(super) fn dump_views(place: &SchemaScope<'_>, names: &[(String, String)]) ->
         &socket,
         "--single-transaction",
         "--skip-comments",
-        // A replica keeps the zone of the last statement that used one, and computes virtual columns in it.
+        // A replica keeps the time zone of the last statement that used one, and computes virtual columns in it.
         "--skip-tz-utc",
         "--no-data",
         "--skip-triggers",
         "--",
-        place.schema,
+        scope.schema,
     ];
     arguments.extend(names.iter().map(|(_, name)| name.as_str()));
     let mut dump = Running::start("mariadb-dump", &arguments, &[], Stdio::null(), Stdio::piped())?;
     let mut bytes = Vec::new();
     if let Some(mut output) = dump.stdout() {
-        output.read_to_end(&mut bytes).map_err(Error::file("cannot read from", place.socket))?;
+        output.read_to_end(&mut bytes).map_err(Error::file("cannot read from", scope.socket))?;
     }
     dump.end()?;
-    Ok(unqualified(&as_script(&bytes), place.schema))
+    Ok(unqualified(&as_script(&bytes), scope.schema))
 }
 
 fn as_script(bytes: &[u8]) -> String {
@@ -130,13 +130,14 @@ fn in_script(schema: &str) -> String {
     as_script(quote(schema).as_bytes())
 }
 
-/// A trigger keeps its author's text, in which its name and its table may have a schema. A copy must not use that one.
+/// Removes the schema from a trigger's name and table. The server keeps the original text, and a copy must not refer to
+/// the original schema.
 fn without_schema(statement: &[u8], sql_mode: &str) -> String {
     let strip = |sql: &str| {
         let code: Vec<_> = lexer::tokens(sql).in_mode(sql_mode).filter(Token::is_code).collect();
         let find = |word: &str, from: usize| {
             let is_keyword =
-                |at: &usize| code[*at].is(word) && !["=", "@", "."].iter().any(|sign| code[at - 1].is(sign));
+                |at: &usize| code[*at].is(word) && !["=", "@", "."].iter().any(|symbol| code[at - 1].is(symbol));
             (from..code.len()).find(is_keyword)
         };
         let keyword = find("TRIGGER", 1)?;
@@ -159,35 +160,35 @@ fn without_schema(statement: &[u8], sql_mode: &str) -> String {
 /// Removes the view's own schema from table and column names, except in string literals. The server omits it itself,
 /// unless the view's definer no longer exists. With it, the view could not be created in another schema.
 fn unqualified(script: &str, schema: &str) -> String {
-    let own = format!("{}.`", in_script(schema));
-    let mut shown = String::with_capacity(script.len());
-    let (mut rest, mut text, mut escaped) = (script, false, false);
+    let schema_prefix = format!("{}.`", in_script(schema));
+    let mut output = String::with_capacity(script.len());
+    let (mut rest, mut in_literal, mut escaped) = (script, false, false);
     while let Some(c) = rest.chars().next() {
-        if !text && rest.starts_with(&own) {
-            shown.push('`');
-            rest = &rest[own.len()..];
+        if !in_literal && rest.starts_with(&schema_prefix) {
+            output.push('`');
+            rest = &rest[schema_prefix.len()..];
             continue;
         }
-        text ^= c == '\'' && !escaped;
-        escaped = text && c == '\\' && !escaped;
-        shown.push(c);
+        in_literal ^= c == '\'' && !escaped;
+        escaped = in_literal && c == '\\' && !escaped;
+        output.push(c);
         rest = &rest[c.len_utf8()..];
     }
-    shown
+    output
 }
 
 /// Points the script's `ALTER DATABASE` lines at `schema`, and omits those that would change nothing. `options` are the
-/// schema's own. Lines within a definition are left unchanged.
+/// schema's current ones. Lines within a definition are left unchanged.
 fn for_schema(script: &str, schema: &str, options: &str) -> String {
-    let (mut within, mut current) = (false, options.to_owned());
+    let (mut in_definition, mut current) = (false, options.to_owned());
     let line = |line: &str| {
         match line.trim_end() {
-            "DELIMITER ;;" => within = true,
-            "DELIMITER ;" => within = false,
+            "DELIMITER ;;" => in_definition = true,
+            "DELIMITER ;" => in_definition = false,
             _ => {}
         }
         match line.strip_prefix(CHANGES_SCHEMA).and_then(|rest| rest.rfind(" CHARACTER SET ").map(|at| &rest[at..])) {
-            Some(rest) if !within => {
+            Some(rest) if !in_definition => {
                 let wanted = rest.trim_end_matches([' ', ';', '\n']);
                 if std::mem::replace(&mut current, wanted.to_owned()) == wanted {
                     return String::new();
@@ -200,7 +201,7 @@ fn for_schema(script: &str, schema: &str, options: &str) -> String {
     script.split_inclusive('\n').map(line).collect()
 }
 
-/// `session` is on the server behind `socket`. The schema keeps its character set and collation.
+/// Runs a script, and preserves the schema's character set and collation. `session` must be on the server at `socket`.
 pub(super) fn run(
     session: &mut Session,
     socket: &str,
@@ -211,8 +212,8 @@ pub(super) fn run(
     if script.is_empty() {
         return Ok(());
     }
-    let own = charset_of(session, schema)?;
-    let options = own.as_ref().map(charset_clause).unwrap_or_default();
+    let original_charset = charset_of(session, schema)?;
+    let options = original_charset.as_ref().map(charset_clause).unwrap_or_default();
     let script = for_schema(script, schema, &options);
     let mut result = run_resuming(socket, schema, &script);
     if let Err(error) = &result
@@ -223,7 +224,7 @@ pub(super) fn run(
         drop(run_client(socket, schema, &script, &["--force"]));
         result = Ok(());
     }
-    if own.is_some() && charset_of(session, schema)? != own {
+    if original_charset.is_some() && charset_of(session, schema)? != original_charset {
         session.change(&format!("ALTER DATABASE {}{options}", quote(schema)))?;
     }
     if script.contains("time_zone") {
@@ -263,9 +264,10 @@ fn after_stale_triggers<'s>(script: &'s str, error: &str) -> Option<&'s str> {
 fn run_client(socket: &str, schema: &str, script: &str, options: &[&str]) -> Result<(), Error> {
     let bytes: Vec<u8> = script.chars().filter_map(|c| u8::try_from(u32::from(c)).ok()).collect();
     let address = format!("--socket={socket}");
-    let usual = ["--no-defaults", "--user=root", "--default-character-set=utf8mb4", "--binary-mode", "--comments"];
+    let common_options =
+        ["--no-defaults", "--user=root", "--default-character-set=utf8mb4", "--binary-mode", "--comments"];
     let init_command = format!("--init-command=SET SESSION lock_wait_timeout = {LOCK_WAIT_S}");
-    let arguments = [&usual, options, &[&address, &init_command, "--", schema]].concat();
+    let arguments = [&common_options, options, &[&address, &init_command, "--", schema]].concat();
     let mut client = Running::start("mariadb", &arguments, &[], Stdio::piped(), Stdio::null())?;
     let written = client.stdin().map_or(Ok(0), |mut input| io::copy(&mut bytes.as_slice(), &mut input));
     client.end()?;
@@ -288,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trigger_names_its_schema_only_in_its_body() {
+    fn the_schema_is_stripped_from_a_trigger_header_but_not_its_body() {
         for (header, expected) in [
             ("TRIGGER shop.t BEFORE INSERT ON shop.orders", "TRIGGER t BEFORE INSERT ON orders"),
             ("trigger `商 店`.`on` after delete on `商 店`.`表`", "trigger `on` after delete on `表`"),
@@ -303,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn a_script_resumes_at_the_trigger_that_met_stale_triggers() {
+    fn a_script_resumes_at_the_trigger_with_a_stale_trigger_error() {
         let trigger = |name| format!("SET sql_mode = '';\nDELIMITER ;;\nCREATE TRIGGER {name}\n;;\nDELIMITER ;\n");
         let script = ["a", "b", "c"].map(trigger).concat();
         let rest = |line, message| {
@@ -316,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn a_script_changes_the_schema_that_it_runs_in_and_no_other() {
+    fn alter_database_lines_are_retargeted_only_outside_definitions() {
         let (latin1, utf8) = (" CHARACTER SET latin1 COLLATE latin1_bin", " CHARACTER SET utf8mb4 COLLATE utf8mb4_bin");
         let body = format!("DELIMITER ;;\nCREATE PROCEDURE `p`()\nALTER DATABASE `other`{latin1} ;;\nDELIMITER ;\n");
         let change = |schema: &str, options| format!("ALTER DATABASE {schema}{options} ;\n");

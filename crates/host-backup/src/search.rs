@@ -13,12 +13,12 @@ use super::context::Context;
 use super::progress::{self, Counted};
 use super::{backup_keys, sealing, ship};
 
-/// `abandoned` tells whether the operator has disconnected.
+/// `is_abandoned` reports whether the operator has disconnected.
 pub(super) fn search(
     context: &Context,
     filter: &SearchFilter,
     keys: &Secret,
-    abandoned: &dyn Fn() -> bool,
+    is_abandoned: &dyn Fn() -> bool,
 ) -> Result<SearchResult, Error> {
     // The statement may be in the server's current log, which a restore would have to archive too.
     progress::stage("ship");
@@ -28,7 +28,7 @@ pub(super) fn search(
     let mut search = Search::new(filter, context.own(false));
     let mut unreadable = Vec::new();
     for log in Search::order(&logs) {
-        if !search.needs(log) || abandoned() {
+        if !search.needs(log) || is_abandoned() {
             break;
         }
         let object = log.object();
@@ -36,8 +36,8 @@ pub(super) fn search(
             unreadable.push(Note::new("search-log-other-key").with("object", &object));
             continue;
         };
-        let sealed = context.target.read(&object)?;
-        match search.scan(log, |to| seal::open(sealed, &object, &identity, &mut Counted(to)).map(drop)) {
+        let encrypted = context.target.read(&object)?;
+        match search.scan(log, |to| seal::open(encrypted, &object, &identity, &mut Counted(to)).map(drop)) {
             Ok(()) => {}
             Err(SealError::Io(error)) if error.kind() == ErrorKind::InvalidData => {
                 unreadable.push(Note::new("search-log-damaged").with("object", &object).with("error", error));

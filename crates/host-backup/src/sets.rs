@@ -25,7 +25,7 @@ pub(super) fn list(context: &Context) -> Result<Vec<BackupSet>, Error> {
     Ok(sets)
 }
 
-/// The parts of outdated sets are left to the retention of their kind.
+/// Stores a set's record and removes those of outdated sets. Their backups expire by their own retention.
 pub(super) fn store(context: &Context, set: &BackupSet) -> Result<(), Error> {
     let bytes = serde_json::to_vec_pretty(set).map_err(|error| Error::Damaged(error.to_string()))?;
     context.target.put(&object(&set.name, context.cluster_id()), &bytes)?;
@@ -35,7 +35,7 @@ pub(super) fn store(context: &Context, set: &BackupSet) -> Result<(), Error> {
         .try_for_each(|old| context.target.remove(&object(&old.name, context.cluster_id())))
 }
 
-/// The names of the parts of one kind, which retention must keep.
+/// The names of the backups of one kind that belong to a set, which retention must keep.
 pub(super) fn parts(context: &Context, name: fn(BackupSet) -> Option<String>) -> Result<Vec<String>, Error> {
     Ok(list(context)?.into_iter().filter_map(name).collect())
 }

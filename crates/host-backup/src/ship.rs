@@ -42,14 +42,14 @@ fn ship_local_logs(context: &Context) -> Result<Option<i64>, Error> {
     }
     let Some(logs) = closed(&mut session)? else { return Ok(None) };
     drop(session);
-    let there: BTreeSet<Binlog> = context.binlogs()?.into_iter().collect();
+    let archived: BTreeSet<Binlog> = context.binlogs()?.into_iter().collect();
     let oldest = context.begun()?.into_iter().min();
     let mut until = None;
     for (from_s, sequence, to_s, log) in logs {
-        let unnamed = Binlog { host: context.config.host.clone(), from_s, sequence, to_s, cluster: None };
-        let binlog = Binlog { cluster: context.credentials.cluster.clone(), ..unnamed.clone() };
+        let legacy_binlog = Binlog { host: context.config.host.clone(), from_s, sequence, to_s, cluster: None };
+        let binlog = Binlog { cluster: context.credentials.cluster.clone(), ..legacy_binlog.clone() };
         // Skip a log that retention has deleted, or would delete.
-        if !there.contains(&binlog) && !there.contains(&unnamed) && !binlog.is_useless(oldest) {
+        if !archived.contains(&binlog) && !archived.contains(&legacy_binlog) && !binlog.is_useless(oldest) {
             let mut file = fs::File::open(&log).map_err(Error::file("cannot open", &log))?;
             sealing::seal_into(context, &binlog.object(), &mut file)?;
         }

@@ -16,62 +16,65 @@ use super::context::{self, Context};
 use super::{backup_keys, now_s, sealing, sets, status};
 
 /// Every snapshot at the target, oldest first.
-fn list_stored(context: &Context, of: EtcdInstance) -> Result<Vec<Snapshot>, Error> {
+fn list_stored(context: &Context, instance: EtcdInstance) -> Result<Vec<Snapshot>, Error> {
     let mut all: Vec<_> =
-        context.target.list(folder(of))?.iter().filter_map(|o| Snapshot::from_object_name(of, o)).collect();
+        context.target.list(folder(instance))?.iter().filter_map(|o| Snapshot::from_object_name(instance, o)).collect();
     all.sort();
     Ok(all)
 }
 
-pub(super) fn list(context: &Context, of: EtcdInstance) -> Result<Vec<ListedSnapshot>, Error> {
-    let own = context.credentials.cluster.as_deref().unwrap_or_default();
-    let one = |s: Snapshot| ListedSnapshot { name: s.name(), taken_s: s.taken_s, of_another: s.cluster != own };
-    Ok(list_stored(context, of)?.into_iter().map(one).collect())
+pub(super) fn list(context: &Context, instance: EtcdInstance) -> Result<Vec<ListedSnapshot>, Error> {
+    let cluster_id = context.credentials.cluster.as_deref().unwrap_or_default();
+    let to_listed =
+        |s: Snapshot| ListedSnapshot { name: s.name(), taken_s: s.taken_s, of_another: s.cluster != cluster_id };
+    Ok(list_stored(context, instance)?.into_iter().map(to_listed).collect())
 }
 
 /// Takes a snapshot of each etcd cluster if it is this host's turn, and applies retention.
 pub(super) fn take_if_due(context: &Context) -> Result<(), Error> {
-    let [own, of_kubernetes] = EtcdInstance::ALL.map(|of| take(context, of, false));
-    own.and(of_kubernetes)
+    let [cluster_result, kubernetes_result] = EtcdInstance::ALL.map(|instance| take(context, instance, false));
+    cluster_result.and(kubernetes_result)
 }
 
-fn latest(status: &mut BackupStatus, of: EtcdInstance) -> &mut Option<i64> {
-    match of {
+fn latest(status: &mut BackupStatus, instance: EtcdInstance) -> &mut Option<i64> {
+    match instance {
         EtcdInstance::Cluster => &mut status.etcd_s,
         EtcdInstance::Kubernetes => &mut status.kubernetes_s,
     }
 }
 
-/// Takes a snapshot if it is this host's turn, or unconditionally with `at_once`.
-pub(super) fn take(context: &Context, of: EtcdInstance, at_once: bool) -> Result<(), Error> {
-    let (makers, access) = match of {
+/// Takes a snapshot if it is this host's turn, or unconditionally with `force`.
+pub(super) fn take(context: &Context, instance: EtcdInstance, force: bool) -> Result<(), Error> {
+    let (candidates, access) = match instance {
         EtcdInstance::Cluster => (&context.config.makers, components::etcd_access_of_agent(&context.config.etcd)),
         EtcdInstance::Kubernetes => (&context.config.masters, host_etcd::kubernetes_access()),
     };
-    let has_kubernetes = (of == EtcdInstance::Cluster) == context.config.shared_etcd;
-    let asked = !makers.is_empty() && !access.endpoints.is_empty() && (of == EtcdInstance::Cluster || has_kubernetes);
-    let Some(cluster) = context.credentials.cluster.as_ref().filter(|_| asked) else { return Ok(()) };
+    let has_kubernetes = (instance == EtcdInstance::Cluster) == context.config.shared_etcd;
+    let is_configured =
+        !candidates.is_empty() && !access.endpoints.is_empty() && (instance == EtcdInstance::Cluster || has_kubernetes);
+    let Some(cluster) = context.credentials.cluster.as_ref().filter(|_| is_configured) else { return Ok(()) };
     // Two snapshots in the same second would write to the same file.
     let _lock = context::lock_archiving()?;
     let (config, now_s) = (&context.config, now_s());
-    let present = list_stored(context, of)?;
+    let present = list_stored(context, instance)?;
     let latest_s = present.iter().filter(|s| s.cluster == *cluster).map(|s| s.taken_s).max();
-    let mut asked_s = now_s;
+    let mut expected_since_s = now_s;
     status::update(context, |status| {
-        asked_s = latest(status, of).unwrap_or(now_s);
-        *latest(status, of) = Some(latest_s.unwrap_or(asked_s));
+        expected_since_s = latest(status, instance).unwrap_or(now_s);
+        *latest(status, instance) = Some(latest_s.unwrap_or(expected_since_s));
     })?;
     host_etcd::snapshot::remove_orphans();
     // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
-    let deployed = of == EtcdInstance::Cluster || (access.certificate.exists() && is_bootstrapped());
+    let deployed = instance == EtcdInstance::Cluster || (access.certificate.exists() && is_bootstrapped());
     // Control plane nodes go first, because only they have the CAs that belong to the snapshot.
-    let first = config.masters.iter().filter(|_| has_kubernetes);
-    let mut order = first.clone().chain(makers.iter().filter(|maker| !first.clone().any(|master| master == *maker)));
-    let rank = order.position(|maker| *maker == config.host).filter(|_| deployed);
-    if !at_once && !rank.is_some_and(|rank| is_due(rank, latest_s, asked_s, now_s)) {
+    let control_plane = config.masters.iter().filter(|_| has_kubernetes);
+    let mut order =
+        control_plane.clone().chain(candidates.iter().filter(|host| !control_plane.clone().any(|node| node == *host)));
+    let rank = order.position(|host| *host == config.host).filter(|_| deployed);
+    if !force && !rank.is_some_and(|rank| is_due(rank, latest_s, expected_since_s, now_s)) {
         return Ok(());
     }
-    let code = if of == EtcdInstance::Cluster { "snapshot-failed" } else { "kubernetes-snapshot-failed" };
+    let code = if instance == EtcdInstance::Cluster { "snapshot-failed" } else { "kubernetes-snapshot-failed" };
     let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new(code).with("error", error));
     let client = host_etcd::Client::new(&access).map_err(|t| failed(&t))?;
     // A snapshot of damaged data would become `latest`, and push intact snapshots out of retention.
@@ -80,12 +83,12 @@ pub(super) fn take(context: &Context, of: EtcdInstance, at_once: bool) -> Result
     }
     let has_pki = has_kubernetes
         && config.masters.contains(&config.host)
-        && (of == EtcdInstance::Kubernetes || is_bootstrapped());
+        && (instance == EtcdInstance::Kubernetes || is_bootstrapped());
     // Read first: a rotation may retire an encryption key while the snapshot is being uploaded.
     let pki = has_pki.then(authorities);
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
     let new = Snapshot { taken_s: now_s, host: config.host.clone(), cluster: cluster.clone() };
-    sealing::seal_into(context, &new.object(of), &mut stream)?;
+    sealing::seal_into(context, &new.object(instance), &mut stream)?;
     if let Some(pki) = pki {
         sealing::seal_into(context, &new.ca_object(), &mut pki?.expose().as_bytes())?;
     }
@@ -96,9 +99,9 @@ pub(super) fn take(context: &Context, of: EtcdInstance, at_once: bool) -> Result
         if has_kubernetes && has_authorities(context, old)? {
             context.target.remove(&old.ca_object())?;
         }
-        context.target.remove(&old.object(of))?;
+        context.target.remove(&old.object(instance))?;
     }
-    status::update(context, |status| *latest(status, of) = Some(now_s))
+    status::update(context, |status| *latest(status, instance) = Some(now_s))
 }
 
 fn read_pki(name: &str) -> Option<String> {
@@ -125,8 +128,8 @@ fn has_authorities(context: &Context, snapshot: &Snapshot) -> Result<bool, Error
     Ok(context.target.list(folder(EtcdInstance::Kubernetes))?.contains(&snapshot.ca_object()))
 }
 
-fn find(context: &Context, of: EtcdInstance, name: &str) -> Result<Snapshot, Error> {
-    list_stored(context, of)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
+fn find(context: &Context, instance: EtcdInstance, name: &str) -> Result<Snapshot, Error> {
+    list_stored(context, instance)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
         Error::Noted(Note::new("snapshot-unknown").with("snapshot", name).with("target", context.target.to_string()))
     })
 }
@@ -135,19 +138,19 @@ fn unseal(
     context: &Context,
     (name, object): (&str, &str),
     identity: &Secret,
-    into: &mut impl Write,
+    output: &mut impl Write,
 ) -> Result<(), Error> {
     let identity = backup_keys::find_object_key(context, object, identity)?.ok_or_else(|| {
         Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
     })?;
-    let opened = backup::seal::open(context.target.read(object)?, object, &identity, into);
+    let opened = backup::seal::open(context.target.read(object)?, object, &identity, output);
     opened.map(drop).map_err(|error| sealing::seal_error(context, object, error))
 }
 
 /// Decrypts a snapshot, and keeps it on this host until it has been transferred.
-pub fn open(of: EtcdInstance, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
+pub fn open(instance: EtcdInstance, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let context = Context::load()?;
-    let object = find(&context, of, name)?.object(of);
+    let object = find(&context, instance, name)?.object(instance);
     host_etcd::snapshot::stage(|file| unseal(&context, (name, &object), identity, file))
 }
 

@@ -1,10 +1,10 @@
 //! The staging schemas of a load. One hides the loaded tables from clients until they are complete, and one receives
 //! the replaced tables. Each additional loaded schema has another pair. They are replicated with the live database, so
-//! if the loading host is lost, another host can see what was in progress.
+//! another host can recover the load if the loading host is lost.
 //!
-//! A marker table (the mark) identifies them. The statement that swaps the tables also moves the mark from the first
-//! schema to the second, so its location shows whether the swap has happened. A schema without a mark is not ours, and
-//! its data is kept.
+//! A marker table identifies them. The statement that swaps the tables also moves the marker from the first schema to
+//! the second, so its location shows whether the swap has happened. The data in a schema without a marker is kept,
+//! because Quorate did not create it.
 
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::thread::JoinHandle;
@@ -77,8 +77,8 @@ impl Staged {
         (!id.is_empty() && id.bytes().all(|b| b.is_ascii_digit())).then(|| Self { id: id.to_owned() })
     }
 
-    /// Creates the first staging schema and its mark. `what` is the display name of the load.
-    pub fn begin(session: &mut Session, host: &str, what: &str) -> Result<Self, Error> {
+    /// Creates the first staging schema and its marker. `name` is the display name of the load.
+    pub fn begin(session: &mut Session, host: &str, name: &str) -> Result<Self, Error> {
         let staged = Self::at(now_s());
         session.change(&format!("CREATE DATABASE {}", quote(&staged.loading(0))))?;
         let mark = staged.mark(false);
@@ -89,26 +89,26 @@ impl Staged {
         ))?;
         session.change(&format!(
             "INSERT INTO {mark} VALUES (0, {}, {}, {}, UNIX_TIMESTAMP())",
-            literal(what),
+            literal(name),
             literal(host),
             literal(Phase::Loading.word())
         ))?;
         Ok(staged)
     }
 
-    /// The schema for the loaded tables. The one with index 0 has the mark.
-    pub fn loading(&self, place: usize) -> String {
-        self.named(LOADING, place)
+    /// The schema for the loaded tables. The one with index 0 has the marker.
+    pub fn loading(&self, index: usize) -> String {
+        self.named(LOADING, index)
     }
 
     /// The schema for the replaced tables.
-    pub fn replaced(&self, place: usize) -> String {
-        self.named(REPLACED, place)
+    pub fn replaced(&self, index: usize) -> String {
+        self.named(REPLACED, index)
     }
 
-    fn named(&self, kind: &str, place: usize) -> String {
-        let further = if place == 0 { String::new() } else { format!("_{place}") };
-        format!("{kind}{}{further}", self.id)
+    fn named(&self, prefix: &str, index: usize) -> String {
+        let suffix = if index == 0 { String::new() } else { format!("_{index}") };
+        format!("{prefix}{}{suffix}", self.id)
     }
 
     /// Whether a schema is one of this load's staging schemas.
@@ -117,20 +117,20 @@ impl Staged {
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
     }
 
-    /// The mark's qualified name, before or after the swap.
-    pub fn mark(&self, changed: bool) -> String {
-        let schema = if changed { self.replaced(0) } else { self.loading(0) };
+    /// The marker's qualified name, before or after the swap.
+    pub fn mark(&self, is_swapped: bool) -> String {
+        let schema = if is_swapped { self.replaced(0) } else { self.loading(0) };
         format!("{}.{}", quote(&schema), quote(MARK))
     }
 
-    /// Records what another host needs to continue, all or nothing.
-    pub fn write_change(&self, session: &mut Session, changed: bool, what: &impl Serialize) -> Result<(), Error> {
-        let text = serde_json::to_string(what).map_err(|e| Error::Damaged(e.to_string()))?;
+    /// Atomically records the change, so that another host can resume it.
+    pub fn write_change(&self, session: &mut Session, is_swapped: bool, change: &impl Serialize) -> Result<(), Error> {
+        let text = serde_json::to_string(change).map_err(|e| Error::Damaged(e.to_string()))?;
         let characters: Vec<char> = text.chars().collect();
-        let mark = self.mark(changed);
-        let insert = |(index, piece): (usize, &[char])| {
-            let piece = literal(&piece.iter().collect::<String>());
-            format!("INSERT INTO {mark} (part, text) VALUES ({}, {piece})", index + 1)
+        let mark = self.mark(is_swapped);
+        let insert = |(index, chunk): (usize, &[char])| {
+            let chunk = literal(&chunk.iter().collect::<String>());
+            format!("INSERT INTO {mark} (part, text) VALUES ({}, {chunk})", index + 1)
         };
         let begin = ["BEGIN".to_owned(), format!("DELETE FROM {mark} WHERE part > 0")];
         let mut statements = begin.into_iter().chain(characters.chunks(CHUNK_CHARS).enumerate().map(insert));
@@ -140,14 +140,14 @@ impl Staged {
         Ok(written.and(ended.map(drop))?)
     }
 
-    pub fn enter(&self, session: &mut Session, changed: bool, phase: Phase) -> Result<(), Error> {
-        let word = literal(phase.word());
-        session.change(&format!("UPDATE {} SET phase = {word} WHERE part = 0", self.mark(changed)))?;
+    pub fn enter(&self, session: &mut Session, is_swapped: bool, phase: Phase) -> Result<(), Error> {
+        let phase_literal = literal(phase.word());
+        session.change(&format!("UPDATE {} SET phase = {phase_literal} WHERE part = 0", self.mark(is_swapped)))?;
         Ok(())
     }
 
     pub fn find(&self, session: &mut Session) -> Result<Option<LoadRecord>, SessionError> {
-        Ok(list_loads(session)?.into_iter().find(|left| left.staged == *self))
+        Ok(list_loads(session)?.into_iter().find(|record| record.staged == *self))
     }
 
     /// Drops all its staging schemas with their content.
@@ -155,10 +155,10 @@ impl Staged {
         session.change("SET SESSION foreign_key_checks = 0")?;
         let schemas: Vec<String> =
             session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
-        let (first, further): (Vec<_>, Vec<_>) =
+        let (first, additional): (Vec<_>, Vec<_>) =
             schemas.into_iter().filter(|s| self.has(s)).partition(|s| [self.loading(0), self.replaced(0)].contains(s));
-        for schema in further.into_iter().chain(first) {
-            // The mark is dropped last, so that the remains of an interrupted removal are still recognized.
+        for schema in additional.into_iter().chain(first) {
+            // The marker is dropped last, so that the remains of an interrupted removal are still recognized.
             let tables: Vec<String> = session.column(&format!(
                 "SELECT table_name FROM information_schema.tables WHERE table_schema = {} AND table_name <> '{MARK}'",
                 literal(&schema)
@@ -180,21 +180,21 @@ pub(super) struct HeartbeatGuard {
 
 impl HeartbeatGuard {
     pub fn new(staged: &Staged) -> Self {
-        let (end, ended) = channel();
+        let (stop, stopped) = channel();
         let marks = [staged.mark(false), staged.mark(true)];
         // Opened at once, because clients that wait for the swap may use up the connections.
-        let mut kept = live::session().ok();
+        let mut cached_session = live::session().ok();
         let beats = move || {
-            while ended.recv_timeout(HEARTBEAT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                let Some(mut session) = kept.take().or_else(|| live::session().ok()) else { continue };
-                // The mark is in one of the two schemas, or is being moved.
+            while stopped.recv_timeout(HEARTBEAT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                let Some(mut session) = cached_session.take().or_else(|| live::session().ok()) else { continue };
+                // The marker is in one of the two schemas, or is being moved.
                 let beat = |mark| session.change(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
                 let is_lost =
                     marks.each_ref().map(beat).iter().any(|it| matches!(it, Err(SessionError::Unresponsive(_))));
-                kept = (!is_lost).then_some(session);
+                cached_session = (!is_lost).then_some(session);
             }
         };
-        Self { end: Some(end), thread: Some(std::thread::spawn(beats)) }
+        Self { end: Some(stop), thread: Some(std::thread::spawn(beats)) }
     }
 }
 
@@ -221,16 +221,16 @@ pub(super) struct LoadRecord {
 }
 
 impl LoadRecord {
-    /// Whether its owner has stopped. A load of `own`, this host, always has: a host runs one load at a time, and that
-    /// is the caller's.
-    pub fn is_abandoned(&self, session: &mut Session, own: &str) -> Result<bool, Error> {
-        if self.host == own {
+    /// Whether its owner has stopped. This is always true if the owner is `this_host`, because a host runs one load at
+    /// a time and the caller is running one.
+    pub fn is_abandoned(&self, session: &mut Session, this_host: &str) -> Result<bool, Error> {
+        if self.host == this_host {
             return Ok(true);
         }
-        let begun = std::time::Instant::now();
-        while begun.elapsed() < HEARTBEAT_TIMEOUT {
+        let started = std::time::Instant::now();
+        while started.elapsed() < HEARTBEAT_TIMEOUT {
             std::thread::sleep(Duration::from_secs(1));
-            if self.staged.find(session)?.is_none_or(|now| now.beat != self.beat) {
+            if self.staged.find(session)?.is_none_or(|current| current.beat != self.beat) {
                 return Ok(false);
             }
         }
@@ -247,7 +247,7 @@ impl LoadRecord {
         }
     }
 
-    /// Reads what [`Staged::write_change`] recorded.
+    /// Reads the change that [`StagingSchemas::write_change`] recorded.
     pub fn read_change<T: DeserializeOwned>(&self, session: &mut Session) -> Result<T, Error> {
         let mark = self.staged.mark(self.changed);
         let parts: Vec<String> = session.column(&format!("SELECT text FROM {mark} WHERE part > 0 ORDER BY part"))?;
@@ -265,15 +265,23 @@ pub(super) fn list_loads(session: &mut Session) -> Result<Vec<LoadRecord>, Sessi
     all.dedup();
     let mut found = Vec::new();
     for staged in all {
-        for changed in [false, true] {
+        for is_swapped in [false, true] {
             let query = format!(
                 "SELECT text, host, phase, beat, UNIX_TIMESTAMP() - beat FROM {} WHERE part = 0",
-                staged.mark(changed)
+                staged.mark(is_swapped)
             );
             match session.first::<(String, String, String, i64, i64)>(&query) {
                 Ok(Some((what, host, phase, beat, silent_s))) => {
                     let phase = Phase::ALL.into_iter().find(|p| p.word() == phase).unwrap_or(Phase::Loading);
-                    found.push(LoadRecord { staged: staged.clone(), what, host, phase, changed, beat, silent_s });
+                    found.push(LoadRecord {
+                        staged: staged.clone(),
+                        what,
+                        host,
+                        phase,
+                        changed: is_swapped,
+                        beat,
+                        silent_s,
+                    });
                 }
                 Ok(None) | Err(SessionError::Missing(_)) => {}
                 Err(error) => return Err(error),
@@ -283,8 +291,8 @@ pub(super) fn list_loads(session: &mut Session) -> Result<Vec<LoadRecord>, Sessi
     Ok(found)
 }
 
-/// Staging schemas without data that no mark accounts for. Creating the schema, the mark and its row takes three
-/// statements, and a load can be interrupted after each.
+/// Staging schemas without data that belong to no recorded load. Creating the schema, the marker and its row takes
+/// three statements, and a load can be interrupted after each.
 fn orphans(session: &mut Session) -> Result<Vec<String>, SessionError> {
     let schemas: Vec<String> =
         session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
@@ -311,7 +319,6 @@ fn is_stale(schema: &str, time_s: i64) -> bool {
     Staged::from_schema(schema).is_some_and(|staged| staged < Staged::at(time_s - HEARTBEAT_MAX_AGE_S))
 }
 
-/// Drops the orphaned staging schemas.
 pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
     for schema in orphans(session)? {
         session.change(&format!("DROP DATABASE IF EXISTS {}", quote(&schema)))?;
@@ -319,7 +326,7 @@ pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
     Ok(())
 }
 
-/// What is being loaded into the live database right now.
+/// The display name of the load that is running in the live database, if any.
 pub fn load_in_progress() -> Option<String> {
     let loads =
         Session::open(net::probes::PROBE_TIMEOUT).and_then(|mut session| list_loads(&mut session)).unwrap_or_default();
@@ -335,26 +342,28 @@ pub fn probe_interrupted() -> ProbeResult {
     let (loads, mut orphaned) = found.unwrap_or_default();
     orphaned.retain(|schema| is_stale(schema, now_s()));
     orphaned.sort();
-    let seen = outcome::add_readings(evaluate(&loads));
-    if orphaned.is_empty() { seen } else { seen.reading(components::RESTORE_ORPHANS, orphaned.join(", ")) }
+    let result = outcome::add_readings(evaluate(&loads));
+    if orphaned.is_empty() { result } else { result.reading(components::RESTORE_ORPHANS, orphaned.join(", ")) }
 }
 
 fn evaluate(found: &[LoadRecord]) -> ProbeResult {
-    let cut_off: Vec<&LoadRecord> = found.iter().filter(|l| l.silent_s > HEARTBEAT_MAX_AGE_S).collect();
-    let mut seen = ProbeResult::good();
-    if let Some(left) = cut_off.iter().find(|l| l.phase == Phase::Changing) {
-        seen.note = Some(Note::new("restore-half-changed").with("what", &left.what));
+    let interrupted: Vec<&LoadRecord> = found.iter().filter(|l| l.silent_s > HEARTBEAT_MAX_AGE_S).collect();
+    let mut result = ProbeResult::good();
+    if let Some(record) = interrupted.iter().find(|l| l.phase == Phase::Changing) {
+        result.note = Some(Note::new("restore-half-changed").with("what", &record.what));
     }
-    let of = |done: bool| {
-        let these = cut_off.iter().filter(|l| l.phase != Phase::Changing && l.changed == done);
-        these.map(|l| if done { l.staged.replaced(0) } else { l.what.clone() }).collect::<Vec<_>>().join(", ")
+    let names_where = |done: bool| {
+        let matching = interrupted.iter().filter(|l| l.phase != Phase::Changing && l.changed == done);
+        matching.map(|l| if done { l.staged.replaced(0) } else { l.what.clone() }).collect::<Vec<_>>().join(", ")
     };
-    for (name, what) in [(wire::backup::RESTORE_INTERRUPTED, of(false)), (wire::backup::RESTORE_REPLACED, of(true))] {
-        if !what.is_empty() {
-            seen = seen.reading(name, what);
+    for (name, names) in
+        [(wire::backup::RESTORE_INTERRUPTED, names_where(false)), (wire::backup::RESTORE_REPLACED, names_where(true))]
+    {
+        if !names.is_empty() {
+            result = result.reading(name, names);
         }
     }
-    seen
+    result
 }
 
 #[cfg(test)]
@@ -363,7 +372,7 @@ mod tests {
 
     #[test]
     fn only_interrupted_loads_are_reported_and_only_a_partial_swap_has_a_note() {
-        let left = |phase, silent_s| LoadRecord {
+        let record = |phase, silent_s| LoadRecord {
             staged: Staged { id: "7".into() },
             what: "shop".into(),
             host: "a".into(),
@@ -372,22 +381,22 @@ mod tests {
             beat: 0,
             silent_s,
         };
-        let told = |phase, silent_s| {
-            let seen = evaluate(&[left(phase, silent_s)]);
+        let report = |phase, silent_s| {
+            let seen = evaluate(&[record(phase, silent_s)]);
             assert!(seen.ok, "the server works");
             (seen.note.map(|n| n.code), seen.readings.into_iter().next())
         };
         for phase in Phase::ALL {
-            assert_eq!(told(phase, 7), (None, None), "under way");
+            assert_eq!(report(phase, 7), (None, None), "under way");
         }
         let reading = |name: &str, value: &str| Some((name.to_owned(), value.to_owned()));
-        assert_eq!(told(Phase::Loading, 99), (None, reading(wire::backup::RESTORE_INTERRUPTED, "shop")));
-        assert_eq!(told(Phase::Changing, 99), (Some("restore-half-changed".into()), None));
-        assert_eq!(told(Phase::Done, 99), (None, reading(wire::backup::RESTORE_REPLACED, "quorate_replaced_7")));
+        assert_eq!(report(Phase::Loading, 99), (None, reading(wire::backup::RESTORE_INTERRUPTED, "shop")));
+        assert_eq!(report(Phase::Changing, 99), (Some("restore-half-changed".into()), None));
+        assert_eq!(report(Phase::Done, 99), (None, reading(wire::backup::RESTORE_REPLACED, "quorate_replaced_7")));
     }
 
     #[test]
-    fn a_schema_with_only_the_mark_is_disposable_and_is_reported_after_a_minute() {
+    fn an_empty_staging_schema_is_an_orphan_and_is_stale_after_a_minute() {
         let staged = Staged::at(1_800_000_000);
         for schema in [staged.loading(0), staged.replaced(2)] {
             assert!(is_empty_staging(&schema, &[]) && is_empty_staging(&schema, &[MARK.into()]));

@@ -30,11 +30,11 @@ pub(crate) fn inherit() {
 /// Runs `work`, records its outcome, and refreshes the status.
 pub(super) fn run_recorded<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
     let outcome = work();
-    let trouble = outcome.as_ref().err().map(Error::note);
+    let error_note = outcome.as_ref().err().map(Error::note);
     // If the status cannot be written, the probe reports its age. The outcome of `work` takes precedence.
     let _ = update(context, |status| {
         status.first_trouble = status.trouble.is_none();
-        status.trouble = trouble;
+        status.trouble = error_note;
     });
     outcome
 }
@@ -69,8 +69,8 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     match context.backups() {
         Ok(mut backups) => {
             // A backup without an identity that predates this host's configuration is another cluster's.
-            let ours = |r: &BackupRecord| r.cluster.is_some() || r.ended_s >= status.since_s;
-            backups.retain(|b| !b.of_another && b.failed.is_none() && !b.record.without_primary && ours(&b.record));
+            let is_own = |r: &BackupRecord| r.cluster.is_some() || r.ended_s >= status.since_s;
+            backups.retain(|b| !b.of_another && b.failed.is_none() && !b.record.without_primary && is_own(&b.record));
             status.latest_s = backups.iter().map(|b| b.record.ended_s).max();
             status.database_history = database.advance(status.database_history, status.latest_s.is_some());
             let verified_s = backups.iter().filter_map(|b| Some(b.verified.as_ref()?.at_s)).max();

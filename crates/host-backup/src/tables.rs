@@ -1,4 +1,4 @@
-//! Single tables of a restored backup.
+//! Prepares single tables of a restored backup for a load.
 //!
 //! A table that is loaded next to the live one has its rows, indexes and defaults, for inspection and for copying rows
 //! back. Its foreign keys and triggers are omitted: the live table uses their schema-wide names, and a second trigger
@@ -50,14 +50,14 @@ pub(super) fn names(session: &mut Session, schema: &str) -> Result<Vec<String>, 
 
 /// Fails if a destination name exists, unless it is a table and `replace` is set.
 pub(super) fn require_vacant(session: &mut Session, wanted: &[LoadTable], replace: bool) -> Result<(), Error> {
-    for one in wanted {
-        let code = match kind(session, &one.schema, &one.under)? {
+    for request in wanted {
+        let code = match kind(session, &request.schema, &request.under)? {
             None => continue,
             Some(kind) if replace && is_table(&kind) => continue,
             Some(_) if replace => "backup-load-no-place",
             Some(_) => "backup-load-table-occupied",
         };
-        return Err(Error::Noted(Note::new(code).with("table", display_name(&one.schema, &one.under))));
+        return Err(Error::Noted(Note::new(code).with("table", display_name(&request.schema, &request.under))));
     }
     Ok(())
 }
@@ -77,35 +77,40 @@ pub(super) fn prepare(
     replace: bool,
 ) -> Result<PreparedLoad, Error> {
     // Check all tables before changing any.
-    for one in wanted {
-        let note = match kind(server, &one.schema, &one.table)?.as_deref() {
+    for request in wanted {
+        let note = match kind(server, &request.schema, &request.table)?.as_deref() {
             Some("VIEW") => Note::new("backup-load-view"),
             Some(kind) if is_table(kind) => continue,
             _ => Note::new(wire::code::BACKUP_LOAD_NO_TABLE),
         };
-        return Err(Error::Noted(note.with("table", display_name(&one.schema, &one.table))));
+        return Err(Error::Noted(note.with("table", display_name(&request.schema, &request.table))));
     }
     let mut prepared = PreparedLoad { schemas: vec![GATHERED.to_owned()], ..PreparedLoad::default() };
     let mut schemas: BTreeMap<&str, Vec<&LoadTable>> = BTreeMap::new();
-    for one in wanted {
-        schemas.entry(&one.schema).or_default().push(one);
+    for request in wanted {
+        schemas.entry(&request.schema).or_default().push(request);
     }
     let socket = scratch.socket();
     for (schema, tables) in &schemas {
         swap::discard_remains(server, schema)?;
         // A table keeps its triggers and foreign keys only if it replaces the table of the same name.
-        let whole: Vec<String> =
+        let replacing: Vec<String> =
             tables.iter().filter(|t| replace && t.table == t.under).map(|t| t.table.clone()).collect();
-        let after = match whole.as_slice() {
+        let after = match replacing.as_slice() {
             [] => Code::default(),
-            whole => {
-                let place = SchemaScope { socket: &socket, schema, tables: Some(whole) };
-                prepared.warnings.extend(adjust::drop_broken_triggers(server, &place)?);
-                prepared.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, Some(whole))?);
-                Code::read(server, &place)?.0
+            replacing => {
+                let scope = SchemaScope { socket: &socket, schema, tables: Some(replacing) };
+                prepared.warnings.extend(adjust::drop_broken_triggers(server, &scope)?);
+                prepared.warnings.extend(adjust::missing_definers(
+                    server,
+                    &mut live::session()?,
+                    schema,
+                    Some(replacing),
+                )?);
+                Code::read(server, &scope)?.0
             }
         };
-        prepared.own_keys.extend(Key::of_tables(server, schema, &whole)?);
+        prepared.own_keys.extend(Key::of_tables(server, schema, &replacing)?);
         prepared.schema_changes.push(SchemaChange {
             schema: (*schema).to_owned(),
             is_new: false,
@@ -126,11 +131,16 @@ pub(super) fn prepare(
         }
         let (all, _) = Code::read(server, &SchemaScope { socket: &socket, schema, tables: Some(&names) })?;
         all.drop_triggers(server, schema)?;
-        for one in tables {
-            let aside = free_name(&one.under, &prepared.incoming);
-            let (from, to) = (quote(&one.table), quote(&aside));
+        for request in tables {
+            let staging_name = free_name(&request.under, &prepared.incoming);
+            let (from, to) = (quote(&request.table), quote(&staging_name));
             server.change(&format!("RENAME TABLE {}.{from} TO {GATHERED}.{to}", quote(schema)))?;
-            prepared.incoming.push(Move { schema: one.schema.clone(), table: one.under.clone(), aside, place: 0 });
+            prepared.incoming.push(Move {
+                schema: request.schema.clone(),
+                table: request.under.clone(),
+                aside: staging_name,
+                place: 0,
+            });
         }
     }
     prepared.sequence_defaults = take_sequence_defaults(server, GATHERED, &prepared.incoming, ("", ""))?;

@@ -27,10 +27,10 @@ const METADATA_DIR: &str = "/run/quorate/backup";
 /// backups.
 pub(super) fn take(
     context: &Context,
-    has: Completeness,
+    completeness: Completeness,
     identity: Option<&Secret>,
 ) -> Result<(ListedBackup, Vec<String>), Error> {
-    let (name, record) = take_one(context, has, None)?;
+    let (name, record) = take_one(context, completeness, None)?;
     let mut listed = ListedBackup { record, verified: None, failed: None, reaches_s: None, of_another: false };
     if let Some(identity) = identity {
         listed.verified = Some(verify(context, &name.to_string(), identity)?);
@@ -43,20 +43,20 @@ pub(super) fn take(
 
 pub(super) fn take_one(
     context: &Context,
-    has: Completeness,
+    completeness: Completeness,
     held_until_s: Option<i64>,
 ) -> Result<(BackupName, BackupRecord), Error> {
     let name = BackupName { begun_s: now_s(), host: context.config.host.clone() };
     progress::stage("copy");
     // Written first: it checks that the target is available, and stops other hosts from starting a backup too.
     context.target.put(&name.object("begun"), context.mark())?;
-    let made = write_backup(context, &name, has, held_until_s);
-    if made.is_err() {
+    let written = write_backup(context, &name, completeness, held_until_s);
+    if written.is_err() {
         let _ = context.target.remove(&name.object(contents::KIND));
     }
-    let unmarked = context.target.remove(&name.object("begun"));
-    let record = made?;
-    unmarked?;
+    let marker_removed = context.target.remove(&name.object("begun"));
+    let record = written?;
+    marker_removed?;
     Ok((name, record))
 }
 
@@ -94,14 +94,14 @@ fn is_damage(error: &Error, object: &str) -> bool {
         wire::code::BACKUP_NOT_STARTED,
     ];
     // A damaged binary log is another object.
-    let its_own = |note: &wire::Note| note.args.get("object").is_none_or(|o| o == object);
-    matches!(error, Error::Noted(note) if codes.contains(&note.code.as_str()) && its_own(note))
+    let is_about_backup = |note: &wire::Note| note.args.get("object").is_none_or(|o| o == object);
+    matches!(error, Error::Noted(note) if codes.contains(&note.code.as_str()) && is_about_backup(note))
 }
 
 fn write_backup(
     context: &Context,
     name: &BackupName,
-    has: Completeness,
+    completeness: Completeness,
     held_until_s: Option<i64>,
 ) -> Result<BackupRecord, Error> {
     let mut session = live::session()?;
@@ -118,10 +118,10 @@ fn write_backup(
     let object = context.target.write(&object_name)?;
     let mut sealer = Sealer::new(object, &object_name, &context.credentials.recipient, &context.credentials.seal)
         .map_err(|e| seal_error(context, &object_name, e))?;
-    let description = format!("--extra-lsndir={METADATA_DIR}");
+    let metadata_option = format!("--extra-lsndir={METADATA_DIR}");
     let socket = format!("--socket={}", host_database::mariadb::SOCKET);
     let target = format!("--target-dir={METADATA_DIR}");
-    let arguments = ["--backup", "--stream=mbstream", "--user=root", &socket, &description, &target];
+    let arguments = ["--backup", "--stream=mbstream", "--user=root", &socket, &metadata_option, &target];
     let mut copy = Running::start("mariabackup", &arguments, &[], Stdio::null(), Stdio::piped())?;
     let mut stream = copy.stdout().ok_or_else(|| Error::Damaged("cannot open the stdout of mariabackup".to_owned()))?;
     let mut meter = progress::upload(Kind::DatabaseBackup, data_size(Path::new(DATA)));
@@ -134,7 +134,7 @@ fn write_backup(
     }
     // MariaDB 11.1 and later use the first name.
     let read = |name| fs::read_to_string(Path::new(METADATA_DIR).join(name)).ok();
-    let described = ["mariadb_backup_info", "xtrabackup_info"].into_iter().find_map(read).unwrap_or_default();
+    let metadata = ["mariadb_backup_info", "xtrabackup_info"].into_iter().find_map(read).unwrap_or_default();
     let _ = fs::remove_dir_all(METADATA_DIR);
     let (object, raw_bytes, stored_bytes) = sealer.finish().map_err(|e| seal_error(context, &object_name, e))?;
     object.finish().map_err(|e| context.target.failed(&e))?;
@@ -147,10 +147,10 @@ fn write_backup(
         stored_bytes,
         raw_bytes,
         server,
-        gtid: gtid(&described),
+        gtid: gtid(&metadata),
         canary,
         held_until_s,
-        without_primary: has == Completeness::ReceivedOnly,
+        without_primary: completeness == Completeness::ReceivedOnly,
         diverged: host_database::galera::may_differ(),
         time_zone: host_database::mariadb::time_zone::pinned(),
     };
@@ -162,8 +162,8 @@ fn write_backup(
     Ok(record)
 }
 
-/// The position in the binary logs, from mariabackup's description:
-/// `binlog_pos = filename 'mariadb-bin.000003', position '790', GTID of the last change '0-1-6'`.
+/// Parses the GTID from mariabackup's metadata: `binlog_pos = filename 'mariadb-bin.000003', position '790', GTID of
+/// the last change '0-1-6'`.
 fn gtid(description: &str) -> String {
     let line = description.lines().find(|l| l.starts_with("binlog_pos"));
     line.and_then(|l| l.split_once("GTID of the last change '")?.1.split_once('\''))
@@ -185,24 +185,24 @@ pub(super) fn remove(context: &Context, name: &BackupName) -> Result<(), Error> 
 pub(super) fn prune(context: &Context, proven: bool) -> Result<Vec<String>, Error> {
     context.target.abort_stale_uploads(&context.config.host, now_s());
     let (backups, binlogs) = (context.backups()?, context.binlogs()?);
-    let mut gone = backup::retention(context.config.keep, &backups, &binlogs, context.own(proven), now_s());
+    let mut expired = backup::retention(context.config.keep, &backups, &binlogs, context.own(proven), now_s());
     // A set is restored without binary logs, so it keeps none.
     let in_sets = sets::parts(context, |set| Some(set.database?.backup))?;
-    gone.backups.retain(|name| !in_sets.contains(name));
-    for name in gone.backups.iter().filter_map(|n| BackupName::parse(n)) {
+    expired.backups.retain(|name| !in_sets.contains(name));
+    for name in expired.backups.iter().filter_map(|n| BackupName::parse(n)) {
         remove(context, &name)?;
     }
-    for binlog in &gone.binlogs {
+    for binlog in &expired.binlogs {
         context.target.remove(&binlog.object())?;
     }
-    let whole: Vec<_> = backups.iter().map(|b| b.record.name.as_str()).collect();
+    let complete: Vec<_> = backups.iter().map(|b| b.record.name.as_str()).collect();
     for object in context.target.list("base/")? {
         // This host takes one backup at a time, so any other marker of its own is left from an interruption.
         if let Some((name, "begun")) = BackupName::from_object_name(&object)
             && name.host == context.config.host
             && context.target.get(&object, 1 << 10).unwrap_or_default() == context.mark()
         {
-            if whole.contains(&name.to_string().as_str()) {
+            if complete.contains(&name.to_string().as_str()) {
                 context.target.remove(&object)?;
             } else {
                 context.target.abandon(&name.object("age"));
@@ -210,7 +210,7 @@ pub(super) fn prune(context: &Context, proven: bool) -> Result<Vec<String>, Erro
             }
         }
     }
-    Ok(gone.backups)
+    Ok(expired.backups)
 }
 
 #[cfg(test)]
@@ -218,7 +218,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_position_is_read_as_mariabackup_describes_it() {
+    fn the_gtid_is_parsed_from_mariabackup_metadata() {
         let line = "binlog_pos = filename 'mariadb-bin.000003', position '790', GTID of the last change '0-1-6,1-2-3'";
         assert_eq!(gtid(&format!("uuid = x\n{line}\ninnodb_from_lsn = 0\n")), "0-1-6,1-2-3");
         assert_eq!(gtid("uuid = x\n"), "");

@@ -27,7 +27,7 @@ const HARMLESS: [&str; 4] =
 const MAX_MESSAGES: usize = 100_000;
 
 pub(super) fn start(arguments: &[&str], stdin: Stdio, stdout: Stdio) -> Result<Running, Error> {
-    let hear = |pipe| {
+    let read_stderr = |pipe| {
         let lines = BufReader::new(pipe).split(b'\n').map_while(Result::ok);
         let mut lines =
             lines.map(|line| String::from_utf8_lossy(&line).into_owned()).filter(|line| !contains_any(line, &HARMLESS));
@@ -35,12 +35,19 @@ pub(super) fn start(arguments: &[&str], stdin: Stdio, stdout: Stdio) -> Result<R
         lines.for_each(drop);
         kept
     };
-    Running::start_with_stderr_reader(hear, "tar", &[&COMMON_OPTIONS[..], arguments].concat(), &[], stdin, stdout)
+    Running::start_with_stderr_reader(
+        read_stderr,
+        "tar",
+        &[&COMMON_OPTIONS[..], arguments].concat(),
+        &[],
+        stdin,
+        stdout,
+    )
 }
 
-fn contains_any(complaint: &str, words: &[&str]) -> bool {
-    let why = complaint.strip_prefix("tar: ").unwrap_or(complaint);
-    words.iter().any(|word| why[path_end(why).unwrap_or(0)..].contains(word))
+fn contains_any(message: &str, phrases: &[&str]) -> bool {
+    let text = message.strip_prefix("tar: ").unwrap_or(message);
+    phrases.iter().any(|phrase| text[path_end(text).unwrap_or(0)..].contains(phrase))
 }
 
 /// The offset of the first unescaped colon.
@@ -54,8 +61,8 @@ fn path_end(text: &str) -> Option<usize> {
 }
 
 /// The path that a message is about. tar prints it with C escapes.
-pub(super) fn path(complaint: &str) -> Option<Vec<u8>> {
-    let text = complaint.strip_prefix("tar: ")?;
+pub(super) fn path(message: &str) -> Option<Vec<u8>> {
+    let text = message.strip_prefix("tar: ")?;
     let (mut rest, mut path) = (&text.as_bytes()[..path_end(text)?], Vec::new());
     while let Some((byte, after)) = match rest {
         [b'\\', a @ b'0'..=b'3', b @ b'0'..=b'7', c @ b'0'..=b'7', after @ ..] => {
@@ -72,45 +79,46 @@ pub(super) fn path(complaint: &str) -> Option<Vec<u8>> {
     Some(path).filter(|path| path.starts_with(b"./"))
 }
 
-fn failed(outcome: String, complaints: &[&String]) -> Error {
-    let first: Vec<_> = complaints.iter().take(3).map(|complaint| sanitize_line(complaint)).collect();
+fn failed(outcome: String, messages: &[&String]) -> Error {
+    let first: Vec<_> = messages.iter().take(3).map(|message| sanitize_line(message)).collect();
     Error::Command { program: "tar".to_owned(), outcome, message: first.join("; ") }
 }
 
 /// Waits for `tar --create`, and returns its messages about single files. GlusterFS returns all kinds of errors for a
 /// file that is being replaced, so only a retry shows what they mean.
 pub(super) fn finish_create(tar: Running) -> Result<Vec<String>, Error> {
-    let (status, complaints) = tar.outcome();
+    let (status, messages) = tar.outcome();
     let status = status.map_err(|error| failed(error.to_string(), &[]))?;
-    let of_a_file = |c: &&String| path(c).is_some() || c.contains(": Warning: ");
-    let (of_files, others): (Vec<_>, Vec<_>) = complaints.iter().partition(of_a_file);
+    let is_about_file = |c: &&String| path(c).is_some() || c.contains(": Warning: ");
+    let (file_messages, others): (Vec<_>, Vec<_>) = messages.iter().partition(is_about_file);
     match status.code() {
-        _ if complaints.len() == MAX_MESSAGES => Err(failed(format!("reported {MAX_MESSAGES} errors"), &of_files)),
-        Some(0 | 1) => Ok(of_files.into_iter().cloned().collect()),
-        Some(2) if others.is_empty() && !of_files.is_empty() => Ok(complaints),
+        _ if messages.len() == MAX_MESSAGES => Err(failed(format!("reported {MAX_MESSAGES} errors"), &file_messages)),
+        Some(0 | 1) => Ok(file_messages.into_iter().cloned().collect()),
+        Some(2) if others.is_empty() && !file_messages.is_empty() => Ok(messages),
         _ => Err(failed(format!("failed ({status})"), &others)),
     }
 }
 
 /// Checks the messages that remain after the retries: an existing file that cannot be read is a failure.
-pub(super) fn require_only_moved(complaints: &[String]) -> Result<(), Error> {
-    let unreadable: Vec<_> = complaints.iter().filter(|c| path(c).is_some() && !contains_any(c, &MOVED)).collect();
+pub(super) fn require_only_moved(messages: &[String]) -> Result<(), Error> {
+    let unreadable: Vec<_> = messages.iter().filter(|c| path(c).is_some() && !contains_any(c, &MOVED)).collect();
     if unreadable.is_empty() { Ok(()) } else { Err(failed("cannot read all files".to_owned(), &unreadable)) }
 }
 
 /// Waits for a tar process that reads an archive.
 pub(super) fn finish_read(tar: Running) -> Result<(), Error> {
-    let (status, complaints) = tar.outcome();
+    let (status, messages) = tar.outcome();
     let status = status.map_err(|error| failed(error.to_string(), &[]))?;
     if status.success() {
         return Ok(());
     }
-    let about = |words: &str, code: &str| {
-        let path = path(complaints.iter().find(|complaint| contains_any(complaint, &[words]))?)?;
+    let error_for = |phrase: &str, code: &str| {
+        let path = path(messages.iter().find(|message| contains_any(message, &[phrase]))?)?;
         Some(Error::Noted(Note::new(code).with("path", sanitize_line(&String::from_utf8_lossy(&path[2..])))))
     };
-    let known = about("Not found in archive", "files-no-such").or_else(|| about("Cannot hard link", "files-hard-link"));
-    Err(known.unwrap_or_else(|| failed(format!("failed ({status})"), &complaints.iter().collect::<Vec<_>>())))
+    let known =
+        error_for("Not found in archive", "files-no-such").or_else(|| error_for("Cannot hard link", "files-hard-link"));
+    Err(known.unwrap_or_else(|| failed(format!("failed ({status})"), &messages.iter().collect::<Vec<_>>())))
 }
 
 #[cfg(test)]
@@ -123,22 +131,22 @@ mod tests {
     #[test]
     fn the_path_of_a_missing_file_is_unescaped_and_other_errors_fail() {
         let directory = tempfile::tempdir().unwrap();
-        let of = |top: &std::path::Path, name: &[u8]| {
-            let top = format!("--directory={}", top.display());
-            let arguments = ["--create", &top, "--null", "--no-unquote", "--files-from=-"];
+        let archive = |root: &std::path::Path, name: &[u8]| {
+            let root = format!("--directory={}", root.display());
+            let arguments = ["--create", &root, "--null", "--no-unquote", "--files-from=-"];
             let mut tar = start(&arguments, Stdio::piped(), Stdio::piped()).unwrap();
-            // Without its directory it may have ended already.
+            // tar may have exited already if its directory is missing.
             let _ = tar.stdin().unwrap().write_all(name);
             std::io::copy(&mut tar.stdout().unwrap(), &mut std::io::sink()).unwrap();
             finish_create(tar)
         };
-        let odd = b"./a\\: socket ignored\n\xc9\xcf\\";
-        let complaints = of(directory.path(), odd).unwrap();
-        assert_eq!(complaints.iter().map(|complaint| path(complaint)).collect::<Vec<_>>(), [Some(odd.to_vec())]);
-        std::fs::write(directory.path().join(std::ffi::OsStr::from_bytes(odd)), "").unwrap();
-        assert_eq!(of(directory.path(), odd).unwrap(), [""; 0]);
-        let unreadable = of(directory.path(), &[&odd[..], b"/below-a-file"].concat()).unwrap();
-        assert!(require_only_moved(&complaints).is_ok() && require_only_moved(&unreadable).is_err());
-        assert!(of(&directory.path().join("none"), b".").is_err());
+        let hostile_name = b"./a\\: socket ignored\n\xc9\xcf\\";
+        let messages = archive(directory.path(), hostile_name).unwrap();
+        assert_eq!(messages.iter().map(|message| path(message)).collect::<Vec<_>>(), [Some(hostile_name.to_vec())]);
+        std::fs::write(directory.path().join(std::ffi::OsStr::from_bytes(hostile_name)), "").unwrap();
+        assert_eq!(archive(directory.path(), hostile_name).unwrap(), [""; 0]);
+        let unreadable = archive(directory.path(), &[&hostile_name[..], b"/below-a-file"].concat()).unwrap();
+        assert!(require_only_moved(&messages).is_ok() && require_only_moved(&unreadable).is_err());
+        assert!(archive(&directory.path().join("none"), b".").is_err());
     }
 }

@@ -26,8 +26,8 @@ const NOT_DUE: &str =
 pub fn run_backup_timer() -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
-        let maker = live::server_state(&context.config.host);
-        let Some(delay) = backup::start_delay(&context.config.makers, &context.config.host, maker) else {
+        let state = live::server_state(&context.config.host);
+        let Some(delay) = backup::start_delay(&context.config.makers, &context.config.host, state) else {
             return Ok("the database on this host is not serving; leaving the backup to the other hosts".to_owned());
         };
         std::thread::sleep(delay);
@@ -36,23 +36,23 @@ pub fn run_backup_timer() -> ExitCode {
             if !due()? {
                 return Ok(NOT_DUE.to_owned());
             }
-            let has = catch_up()?;
+            let completeness = catch_up()?;
             let _lock = context::lock_database()?;
             if !due()? {
                 return Ok(NOT_DUE.to_owned());
             }
-            let (made, gone) = take::take(&context, has, identity()?.as_ref())?;
-            let lacks = if made.record.without_primary {
+            let (created, removed) = take::take(&context, completeness, identity()?.as_ref())?;
+            let warning = if created.record.without_primary {
                 "; the primary was unreachable, so recent writes may be missing"
             } else {
                 ""
             };
-            let verified = if made.verified.is_some() { "verified by a test restore" } else { "not verified yet" };
+            let verified = if created.verified.is_some() { "verified by a test restore" } else { "not verified yet" };
             Ok(format!(
-                "{} created, {} bytes, {verified}; {} removed{lacks}",
-                made.record.name,
-                made.record.stored_bytes,
-                gone.len()
+                "{} created, {} bytes, {verified}; {} removed{warning}",
+                created.record.name,
+                created.record.stored_bytes,
+                removed.len()
             ))
         })
     })
@@ -90,16 +90,20 @@ pub fn run_snapshot_timer() -> ExitCode {
 pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
-        let before = context.config.files.iter().take_while(|host| **host != context.config.host);
-        before.for_each(|_| std::thread::sleep(FILES_WAIT));
+        let earlier_hosts = context.config.files.iter().take_while(|host| **host != context.config.host);
+        earlier_hosts.for_each(|_| std::thread::sleep(FILES_WAIT));
         Retry::new(FILES_WAIT, Duration::from_secs(1)).until_true(|| host_system::shared_mount::probe().ok);
         let take = || {
             if !files::present(&context)?.is_due(context.cluster_id(), context.config.interval_s, now_s()) {
                 return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());
             }
             let _lock = context::try_lock_files()?;
-            let made = files::take(&context, identity()?.as_ref(), ensure_current)?;
-            Ok(format!("{} created, {}", made.name, if made.verified.is_some() { "verified" } else { "not verified" }))
+            let created = files::take(&context, identity()?.as_ref(), ensure_current)?;
+            Ok(format!(
+                "{} created, {}",
+                created.name,
+                if created.verified.is_some() { "verified" } else { "not verified" }
+            ))
         };
         let taken: Result<_, Error> = take();
         let failed = taken.as_ref().err().map(|error| FailedBackup { at_s: now_s(), why: error.note() });
@@ -116,8 +120,8 @@ fn identity() -> Result<Option<Secret>, Error> {
 /// Runs `work`, and prints its outcome to the systemd journal.
 fn run_and_report(work: impl FnOnce() -> Result<String, Error>) -> ExitCode {
     match work() {
-        Ok(said) => {
-            let _ = writeln!(io::stdout(), "{said}");
+        Ok(message) => {
+            let _ = writeln!(io::stdout(), "{message}");
             ExitCode::SUCCESS
         }
         Err(error) => {

@@ -12,10 +12,10 @@ use wire::kubernetes::VOLUMES;
 use super::context::Context;
 use super::{files, now_s};
 
-/// At the top of the storage. Backups exclude names with this prefix.
+/// The staging directory in the storage root. Backups exclude names that start with `.quorate.`.
 const STAGED: &str = ".quorate.staged-volumes";
 
-/// Returns the staging directory, and the number of paths that the backup has missed.
+/// Returns the staging directory, and the number of paths that are missing from the backup.
 pub(super) fn stage(context: &Context, backup: &str, keys: &Secret) -> Result<(PathBuf, u64), Error> {
     let staged = files::mount()?.join(STAGED);
     match fs::remove_dir_all(&staged) {
@@ -44,15 +44,15 @@ fn replace_in(storage: &Path, now_s: i64) -> Result<Option<PathBuf>, Error> {
     let (staging, live) = (storage.join(STAGED), storage.join(VOLUMES));
     let staged = staging.join(VOLUMES);
     fs::metadata(&staged).map_err(Error::file("cannot inspect", &staged))?;
-    let aside = storage.join(format!("replaced-volumes-{}", backup::format_timestamp(now_s)));
-    let previous = match fs::rename(&live, &aside) {
-        Ok(()) => Some(aside),
-        // There never were any, or an interrupted attempt has moved them.
+    let previous_dir = storage.join(format!("replaced-volumes-{}", backup::format_timestamp(now_s)));
+    let previous = match fs::rename(&live, &previous_dir) {
+        Ok(()) => Some(previous_dir),
+        // No volumes exist, or an interrupted attempt has already moved them.
         Err(error) if error.kind() == ErrorKind::NotFound => None,
         Err(error) => return Err(Error::file("cannot rename", &live)(error)),
     };
     fs::rename(&staged, &live).map_err(Error::file("cannot create", &live))?;
-    fs::File::open(storage).and_then(|top| top.sync_all()).map_err(Error::file("cannot flush", storage))?;
+    fs::File::open(storage).and_then(|root| root.sync_all()).map_err(Error::file("cannot flush", storage))?;
     let _ = fs::remove_file(staging.join(MISSED));
     let _ = fs::remove_dir(&staging);
     Ok(previous)
@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_live_volumes_are_kept_and_move_only_for_staged_ones() {
+    fn replacing_volumes_requires_staged_ones_and_keeps_the_previous_ones() {
         let storage = tempfile::tempdir().unwrap();
         let (live, staged) = (storage.path().join(VOLUMES), storage.path().join(STAGED).join(VOLUMES));
         fs::create_dir_all(live.join("newer")).unwrap();

@@ -36,8 +36,8 @@ pub fn galera_members() -> Vec<Writer> {
     let Some(Config { host, mut writers, .. }) = json_file::read(components::AGENT_CONFIGURATION) else {
         return vec![];
     };
-    let Some(own) = writers.iter().position(|member| member.name == host) else { return vec![] };
-    writers.rotate_left(own);
+    let Some(own_index) = writers.iter().position(|member| member.name == host) else { return vec![] };
+    writers.rotate_left(own_index);
     writers
 }
 
@@ -46,19 +46,19 @@ pub(crate) fn is_behind_maxscale() -> bool {
 }
 
 /// Sends a request to the agent, and waits for the reply.
-pub fn send_request(ask: &AgentRequest) -> Result<AgentReply, AgentUnavailable> {
-    let answer = || -> std::io::Result<AgentReply> {
+pub fn send_request(request: &AgentRequest) -> Result<AgentReply, AgentUnavailable> {
+    let exchange = || -> std::io::Result<AgentReply> {
         let mut stream = UnixStream::connect(AGENT_SOCKET)?;
         stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
         stream.set_write_timeout(Some(REPLY_TIMEOUT))?;
-        let mut line = serde_json::to_vec(ask)?;
+        let mut line = serde_json::to_vec(request)?;
         line.push(b'\n');
         stream.write_all(&line)?;
         let mut text = String::new();
         BufReader::new(stream).read_line(&mut text)?;
         Ok(serde_json::from_str(&text)?)
     };
-    answer().map_err(|e| AgentUnavailable(e.to_string()))
+    exchange().map_err(|e| AgentUnavailable(e.to_string()))
 }
 
 /// The agent's view of the database.

@@ -12,13 +12,13 @@ use wire::Note;
 use crate::galera::{Membership, Status};
 use crate::mariadb::{Session, SessionError};
 
-/// The maximum lag in seconds. With more, a replica's closed logs would lack recent writes.
+/// With more replication lag, a replica's closed logs would lack recent writes.
 const MAX_LAG_S: u64 = 60;
 /// The magic number of a binary log. The first event follows it, and begins with its timestamp.
 const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
 /// The offset of the field in the first event that is set only after a server's start.
 const CREATED_OFFSET: usize = 75;
-/// The type of the event that names the next log, and the offset of that name in it.
+/// The type code of a Rotate event, and the offset of the next log's name in it.
 const ROTATE_EVENT: u8 = 4;
 const ROTATE_NAME_OFFSET: usize = 27;
 
@@ -28,13 +28,13 @@ pub fn is_current(session: &mut Session) -> Result<bool, SessionError> {
         let status = Status::read(session)?;
         return Ok(status.primary && matches!(status.membership, Membership::Synced | Membership::Donor));
     }
-    let near = |source: &BTreeMap<String, String>| {
-        let is = |name: &str| source.get(name).is_some_and(|v| v == "Yes");
-        let behind = source.get("seconds_behind_master").and_then(|s| s.parse::<u64>().ok());
-        is("slave_io_running") && is("slave_sql_running") && behind.is_some_and(|s| s <= MAX_LAG_S)
+    let has_low_lag = |source: &BTreeMap<String, String>| {
+        let is_yes = |name: &str| source.get(name).is_some_and(|v| v == "Yes");
+        let lag_s = source.get("seconds_behind_master").and_then(|s| s.parse::<u64>().ok());
+        is_yes("slave_io_running") && is_yes("slave_sql_running") && lag_s.is_some_and(|s| s <= MAX_LAG_S)
     };
     let sources = session.named("SHOW ALL SLAVES STATUS")?;
-    Ok(sources.is_empty() || sources.iter().any(near))
+    Ok(sources.is_empty() || sources.iter().any(has_low_lag))
 }
 
 /// The closed binary logs and the current one, oldest first. `None` if binary logging is off.
@@ -65,8 +65,8 @@ pub fn closed(session: &mut Session) -> Result<Option<Vec<Closed>>, Error> {
     let pair = |pair: &[PathBuf]| {
         let [log, next] = pair else { return None };
         // Purged by the server in the meantime: it was archived before, or is lost.
-        let (Ok(own), Ok(following)) = (read_head(log), read_head(next)) else { return None };
-        Some((own.begun_s, own.sequence, complete_until(log, next, &following).ok()?, log.clone()))
+        let (Ok(head), Ok(next_head)) = (read_head(log), read_head(next)) else { return None };
+        Some((head.begun_s, head.sequence, complete_until(log, next, &next_head).ok()?, log.clone()))
     };
     Ok(Some(logs.windows(2).filter_map(pair).collect()))
 }
@@ -74,7 +74,7 @@ pub fn closed(session: &mut Session) -> Result<Option<Vec<Closed>>, Error> {
 struct Head {
     begun_s: i64,
     sequence: u32,
-    /// It is the first log of a server process.
+    /// Whether this is the first log after a server start.
     follows_start: bool,
 }
 
@@ -92,14 +92,14 @@ fn read_head(path: &Path) -> Result<Head, Error> {
     }
 }
 
-/// A server that cannot open the next log in a rotation keeps committing without one, until it is restarted. The log
-/// then ends before the next one begins, which is a gap in the archive.
-fn complete_until(log: &Path, next: &Path, following: &Head) -> io::Result<i64> {
-    let failed_s = if following.follows_start { rotated_at(log, next)? } else { None };
-    Ok(failed_s.map_or(following.begun_s, |at_s| at_s.min(following.begun_s - 1)))
+/// The time until which `log` has every write. A server that cannot open the next log in a rotation keeps committing
+/// without one, until it is restarted. The log then ends before the next one begins, which is a gap in the archive.
+fn complete_until(log: &Path, next: &Path, next_head: &Head) -> io::Result<i64> {
+    let failed_s = if next_head.follows_start { rotated_at(log, next)? } else { None };
+    Ok(failed_s.map_or(next_head.begun_s, |at_s| at_s.min(next_head.begun_s - 1)))
 }
 
-/// The time of the log's last event, if that announces the next log.
+/// The timestamp of the log's last event, if it is a Rotate event that points to `next`.
 fn rotated_at(log: &Path, next: &Path) -> io::Result<Option<i64>> {
     let (file, name) = (fs::File::open(log)?, next.file_name().unwrap_or_default().as_encoded_bytes());
     for checksum in [4, 0] {

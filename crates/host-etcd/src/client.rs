@@ -20,9 +20,8 @@ use super::txn::{Change, Swap, Txn, b64};
 
 /// The time for one of several endpoints to accept a connection, or to answer a request that can be retried.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(500);
-/// For a stream to begin.
 const STREAM_START_TIMEOUT: Duration = Duration::from_secs(10);
-/// The maximum size of a reply. Nothing that the cluster stores is larger.
+/// The maximum size of a reply. It exceeds every value that the cluster stores.
 const MAX_REPLY_BYTES: u64 = 8 << 20;
 
 /// Reusable connections to etcd. Every request has a deadline.
@@ -146,7 +145,8 @@ impl Client {
         Ok(Range { cluster: header.cluster_id, revision: header.revision, entries: kvs })
     }
 
-    /// Executes a transaction. Unless the error is [`EtcdError::untouched`], it may have been applied, or may still be.
+    /// Executes a transaction. Unless the error is [`EtcdError::is_not_applied`], it may have been applied, or may
+    /// still be.
     pub fn txn(&self, txn: &Txn, deadline: Instant) -> Result<Swap, EtcdError> {
         let TxnReply { header, succeeded } = self.request("/v3/kv/txn", &txn.body(), RetryPolicy::Never, deadline)?;
         Ok(if succeeded { Swap::Done(header.revision) } else { Swap::Changed })
@@ -186,7 +186,7 @@ impl Client {
         self.keep_alive(lease, deadline).map(|ttl| !ttl.is_zero())
     }
 
-    /// The same, returning the lease's TTL; zero when there is no such lease.
+    /// Renews a lease, and returns its TTL, which is zero if there is no such lease.
     pub fn keep_alive(&self, lease: u64, deadline: Instant) -> Result<Duration, EtcdError> {
         let body = json!({ "ID": lease.to_string() });
         let kept: KeepAliveReply = self.request("/v3/lease/keepalive", &body, RetryPolicy::Safe, deadline)?;
@@ -211,25 +211,25 @@ impl Client {
     ) -> Result<A, EtcdError> {
         let count = self.endpoints.len();
         let reason = if count == 0 { "no endpoint is known" } else { "timed out before the request was sent" };
-        let mut last = EtcdError::Unsent(reason.to_owned());
+        let mut last_error = EtcdError::Unsent(reason.to_owned());
         for index in self.preference.order(&self.endpoints) {
-            let left = deadline.saturating_duration_since(Instant::now());
-            if left.is_zero() {
+            let remaining = deadline.saturating_duration_since(Instant::now());
+            if remaining.is_zero() {
                 break;
             }
             // A single endpoint gets all the time, because there is no other to try.
-            let connect = if count > 1 { left.min(ATTEMPT_TIMEOUT) } else { left };
-            let limit = if retry == RetryPolicy::Safe { connect } else { left };
+            let connect = if count > 1 { remaining.min(ATTEMPT_TIMEOUT) } else { remaining };
+            let limit = if retry == RetryPolicy::Safe { connect } else { remaining };
             let mut outcome = self.attempt(index, path, body, (connect, limit));
-            // This member can answer now, whereas the next one may be the lost leader.
+            // Retry on this member: it can answer now, whereas the next one may be the lost leader.
             if retry == RetryPolicy::Safe && outcome.as_ref().is_err_and(EtcdError::leader_changed) {
                 let limit = limit.min(deadline.saturating_duration_since(Instant::now()));
                 outcome = self.attempt(index, path, body, (limit, limit));
             }
             match outcome {
-                Ok(answer) => {
+                Ok(reply) => {
                     self.preference.last.store(index, Ordering::Relaxed);
-                    return Ok(answer);
+                    return Ok(reply);
                 }
                 Err(error) => {
                     let try_next = if retry == RetryPolicy::Safe {
@@ -241,26 +241,26 @@ impl Client {
                     if error.may_succeed_elsewhere() {
                         self.preference.last.store((index + 1) % count, Ordering::Relaxed);
                     }
-                    last = error;
+                    last_error = error;
                     if !try_next {
                         break;
                     }
                 }
             }
         }
-        Err(last)
+        Err(last_error)
     }
 
     /// Opens a stream from the first endpoint that has a quorum. Reading it has no timeout.
     pub(super) fn stream(&self, path: &str) -> Result<BodyReader<'static>, EtcdError> {
-        let mut last = EtcdError::Unsent("no endpoint is known".to_owned());
+        let mut last_error = EtcdError::Unsent("no endpoint is known".to_owned());
         for (index, endpoint) in self.endpoints.iter().enumerate() {
             // An isolated member would still answer, possibly with stale data.
             let read = json!({ "key": b64(b"quorate") });
             if let Err(error) =
                 self.attempt::<RangeReply>(index, "/v3/kv/range", &read, (ATTEMPT_TIMEOUT, STREAM_START_TIMEOUT))
             {
-                last = error;
+                last_error = error;
                 continue;
             }
             let request = self.agent.post(format!("https://{endpoint}{path}"));
@@ -268,11 +268,13 @@ impl Client {
                 request.config().timeout_global(None).timeout_recv_response(Some(STREAM_START_TIMEOUT)).build();
             match request.send_json(json!({})) {
                 Ok(response) if response.status().is_success() => return Ok(response.into_body().into_reader()),
-                Ok(response) => last = EtcdError::Indeterminate(format!("{endpoint} answers {}", response.status())),
-                Err(error) => last = error.into(),
+                Ok(response) => {
+                    last_error = EtcdError::Indeterminate(format!("{endpoint} answers {}", response.status()))
+                }
+                Err(error) => last_error = error.into(),
             }
         }
-        Err(last)
+        Err(last_error)
     }
 
     fn attempt<A: for<'de> Deserialize<'de>>(
@@ -301,19 +303,20 @@ impl Client {
 
 /// Parses only the first object of a reply, because keep-alives are answered with a stream.
 fn parse_reply<A: for<'de> Deserialize<'de>>(is_success: bool, text: &str) -> Result<A, EtcdError> {
-    let damaged = |e: serde_json::Error| EtcdError::Indeterminate(format!("cannot parse the response from etcd: {e}"));
+    let parse_error =
+        |e: serde_json::Error| EtcdError::Indeterminate(format!("cannot parse the response from etcd: {e}"));
     let first = serde_json::Deserializer::from_str(text).into_iter::<Value>().next();
-    let answer = first.unwrap_or(Ok(Value::Null)).map_err(damaged)?;
-    match (is_success, answer.get("error")) {
-        (true, None) => serde_json::from_value(answer).map_err(damaged),
+    let reply = first.unwrap_or(Ok(Value::Null)).map_err(parse_error)?;
+    match (is_success, reply.get("error")) {
+        (true, None) => serde_json::from_value(reply).map_err(parse_error),
         // In a stream, `error` is an object with the details. Otherwise it only repeats the message.
         (_, Some(error)) if error.is_object() => Err(parse_error_reply(error)),
-        _ => Err(parse_error_reply(&answer)),
+        _ => Err(parse_error_reply(&reply)),
     }
 }
 
-fn parse_error_reply(answer: &Value) -> EtcdError {
-    let ErrorReply { code, message } = serde_json::from_value(answer.clone()).unwrap_or_default();
+fn parse_error_reply(reply: &Value) -> EtcdError {
+    let ErrorReply { code, message } = serde_json::from_value(reply.clone()).unwrap_or_default();
     let message =
         if message.is_empty() { "etcd rejected the request without an error message".to_owned() } else { message };
     EtcdError::Refused { code, message }
@@ -332,7 +335,6 @@ fn prefix_end(prefix: &str) -> Vec<u8> {
     vec![0]
 }
 
-/// Reads and parses a file. The error names the file.
 fn read<P>(path: &Path, parse: impl Fn(&[u8]) -> Result<P, String>) -> Result<P, EtcdError> {
     fs::read(path)
         .map_err(|e| e.to_string())
@@ -346,22 +348,22 @@ mod tests {
 
     #[test]
     fn an_avoided_endpoint_comes_last_even_if_it_answered() {
-        let (endpoints, answering) =
+        let (endpoints, preference) =
             ([1, 2, 3].map(|n| SocketAddr::from(([127, 0, 0, n], 2379))), EndpointPreference::default());
-        answering.last.store(1, Ordering::Relaxed);
-        assert_eq!(answering.order(&endpoints), [1, 2, 0]);
-        answering.avoid(vec![endpoints[1].ip()]);
-        assert_eq!(answering.order(&endpoints), [2, 0, 1]);
+        preference.last.store(1, Ordering::Relaxed);
+        assert_eq!(preference.order(&endpoints), [1, 2, 0]);
+        preference.avoid(vec![endpoints[1].ip()]);
+        assert_eq!(preference.order(&endpoints), [2, 0, 1]);
     }
 
     #[test]
-    fn a_prefix_ends_before_the_next_one() {
+    fn prefix_end_increments_the_last_byte() {
         assert_eq!(prefix_end("quorate/database/"), b"quorate/database0");
         assert_eq!(prefix_end(""), [0]);
     }
 
     #[test]
-    fn the_first_object_of_a_stream_is_the_answer() {
+    fn the_first_object_of_a_reply_is_parsed_as_result_or_error() {
         let kept: KeepAliveReply =
             parse_reply(true, "{\"result\":{\"ID\":\"7\",\"TTL\":\"5\"}}\n{\"result\":{}}\n").unwrap();
         assert_eq!(kept.result.ttl, 5);
@@ -375,15 +377,15 @@ mod tests {
     }
 
     #[test]
-    fn a_closed_endpoint_fails_quickly_without_a_change() {
+    fn a_put_to_a_closed_port_fails_fast_as_not_applied() {
         let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let client = Client {
             agent: net::http::client(net::http::direct_config(ATTEMPT_TIMEOUT).build()),
             endpoints: vec![closed, closed],
             preference: EndpointPreference::default(),
         };
-        let since = Instant::now();
-        assert!(client.put("a", b"b", since + Duration::from_secs(2)).unwrap_err().is_not_applied());
-        assert!(since.elapsed() < Duration::from_millis(300));
+        let started = Instant::now();
+        assert!(client.put("a", b"b", started + Duration::from_secs(2)).unwrap_err().is_not_applied());
+        assert!(started.elapsed() < Duration::from_millis(300));
     }
 }

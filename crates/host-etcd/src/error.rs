@@ -3,7 +3,6 @@
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
-/// Why a request to etcd failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EtcdError {
     #[error("{}: {error}", path.display())]
@@ -27,7 +26,7 @@ pub enum EtcdError {
 /// the change was proposed.
 const NOT_APPLIED_CODES: [u64; 7] = [3, 5, 6, 7, 9, 11, 16];
 const NOT_FOUND: u64 = 5;
-/// gRPC's "resource exhausted", which etcd also returns for too many or too large requests.
+/// etcd also returns this gRPC code for too many or too large requests.
 const EXHAUSTED: u64 = 8;
 
 impl EtcdError {
@@ -54,7 +53,7 @@ impl EtcdError {
         matches!(self, Self::Refused { message, .. } if message.contains("leader changed"))
     }
 
-    /// Whether etcd takes no writes at all, since its database has reached its quota.
+    /// Whether etcd rejects all writes because its database has reached its quota.
     pub fn is_quota_exceeded(&self) -> bool {
         matches!(self, Self::Refused { code: EXHAUSTED, message } if message.contains("database space exceeded"))
     }

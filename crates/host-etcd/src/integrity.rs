@@ -104,7 +104,7 @@ pub fn stopped(unit: &str) -> Result<(), Error> {
 pub fn monitor(unit: &str) -> Result<(), Error> {
     let member = load(unit)?;
     let access = member.access.clone();
-    // This is the only daemon that accompanies every member of both etcd clusters.
+    // This is the only daemon that runs with every member of both etcd clusters.
     thread::spawn(move || super::leadership::watch(&access));
     let (mut pause, mut suspected) = (RETRY_INTERVAL, false);
     loop {
@@ -121,7 +121,7 @@ pub fn monitor(unit: &str) -> Result<(), Error> {
             }
             // A single mismatch may be a race with a compaction.
             Some(Verdict::Outvoted { .. }) => (pause, suspected) = (RETRY_INTERVAL, true),
-            // Not at once: at boot, the member may still be waiting for the network.
+            // Do not exit at once: at boot, the member may still be waiting for the network.
             None if pause >= INTERVAL && unit::is_stopped(unit) => return Ok(()),
             // Quick retries would keep a slow disk busy.
             None if hashed_large || started.elapsed() >= STARTUP_HASH_TIMEOUT => pause = MAX_INTERVAL,
@@ -181,7 +181,8 @@ fn quarantine(member: &LocalEtcdMember, evidence: &str) -> Result<(), Error> {
 
 /// The verdict if one is possible now, and whether a large database was hashed for it.
 fn compare(member: &LocalEtcdMember) -> Option<(Option<Verdict>, bool)> {
-    // Not the cluster file's members: during a recovery, those may still form the previous cluster.
+    // The members are queried, and not read from the cluster file: during a recovery, the file's members may still form
+    // the previous cluster.
     let mut voters = Client::new(&member.access).ok()?.members(Instant::now() + STATUS_TIMEOUT).ok()?;
     voters.retain(|voter| !voter.learner);
     if voters.len() < 3 {
@@ -201,7 +202,7 @@ fn is_large(statuses: &Statuses) -> bool {
     statuses.values().any(|status| status.db_size_in_use >= LARGE_BYTES)
 }
 
-/// The members to hash for a verdict on `own`. `None` if they would not include it, or be no majority.
+/// The members to hash for a verdict on `own`. `None` if they would not include it, or would not be a majority.
 fn sample(own: &SocketAddr, all: &Statuses, voters: usize) -> Option<Statuses> {
     let mut sample = all.clone();
     if is_large(all) && !all.values().any(Status::has_corrupt_alarm) {
@@ -330,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_mismatch_without_a_majority_needs_the_leader() {
+    fn hashes_are_disputed_only_if_they_differ_without_a_majority() {
         let disputed = |members: &[(i64, u64)], voters| {
             let endpoints = (1..).map(|port| SocketAddr::from(([127, 0, 0, 1], port)));
             let hashes = members.iter().map(|&(compacted, hash)| KvHash { scope: (1, compacted, 9), hash });
@@ -354,7 +355,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quoted_key_is_no_evidence_of_damage() {
+    fn a_fatal_message_inside_a_logged_key_is_ignored() {
         let panic =
             "panic: tocommit(90) is out of range [lastIndex(40)]. Was the raft log corrupted, truncated, or lost?";
         assert!(fatal_message(panic).is_some());

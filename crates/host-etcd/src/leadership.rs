@@ -19,11 +19,11 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
 /// etcd rejects writes for an election timeout during each failed transfer.
 const FAILURE_BACKOFF: Duration = Duration::from_secs(5);
 
-pub(super) fn watch(own: &Access) -> ! {
+pub(super) fn watch(access: &Access) -> ! {
     let mut failures = 0;
     loop {
         thread::sleep(CHECK_INTERVAL);
-        if let Err(error) = resign_if_impaired(own, failures) {
+        if let Err(error) = resign_if_impaired(access, failures) {
             tracing::warn!(%error, "cannot transfer etcd leadership away from this impaired host");
             failures += 1;
             thread::sleep(FAILURE_BACKOFF);
@@ -32,12 +32,12 @@ pub(super) fn watch(own: &Access) -> ! {
 }
 
 /// Each earlier failure selects the next candidate.
-fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), EtcdError> {
+fn resign_if_impaired(access: &Access, failures: usize) -> Result<(), EtcdError> {
     let local = network_quality::local();
     if local.as_ref().is_some_and(|report| report.own_impairment().is_none()) {
         return Ok(());
     }
-    let client = Client::new(own)?;
+    let client = Client::new(access)?;
     let Some(status) = client.status(Instant::now() + QUERY_TIMEOUT).ok().filter(|it| it.leader == it.member()) else {
         return Ok(());
     };
@@ -55,7 +55,7 @@ fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), EtcdError> {
     Ok(())
 }
 
-/// For a member whose own agent is stopped.
+/// The peers' report on a member whose own agent is stopped.
 fn report_of_peers(id: &str, members: &[EtcdMember]) -> Option<NetworkReport> {
     let own = members.iter().find(|member| member.id == id)?;
     let peers = members.iter().filter(|member| member.id != id).flat_map(endpoints).map(|endpoint| endpoint.ip());

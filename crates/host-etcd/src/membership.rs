@@ -21,41 +21,42 @@ use super::{Access, Client, EtcdError};
 /// etcd rejects membership changes until the members have been connected for five seconds, and the other hosts'
 /// firewalls may have only just been opened.
 const CHANGE_TIMEOUT: Duration = Duration::from_secs(60);
-/// For a new member to catch up. etcd stores up to 4 GiB.
+/// The time for a new member to catch up. etcd stores up to 4 GiB.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(900);
 
-/// Applies a change to the member `name`, using the endpoints in `through`.
-pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
-    change_in(&components::etcd_access(through), (components::ETCD_UNITS[0], super::data()), name, change)?;
+/// Applies a change to the member `name`, using the endpoints in `endpoints`.
+pub fn change(name: &str, endpoints: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
+    change_in(&components::etcd_access(endpoints), (components::ETCD_UNITS[0], super::data()), name, change)?;
     // Once its data is set aside, the member no longer needs to be restricted to local clients.
-    let opens = matches!(change, EtcdChange::Open | EtcdChange::Join { .. } | EtcdChange::SetAside { restored: false });
-    if opens { remove_if_present(Path::new(components::ETCD_LOCAL_ONLY)) } else { Ok(()) }
+    let allows_remote_clients =
+        matches!(change, EtcdChange::Open | EtcdChange::Join { .. } | EtcdChange::SetAside { restored: false });
+    if allows_remote_clients { remove_if_present(Path::new(components::ETCD_LOCAL_ONLY)) } else { Ok(()) }
 }
 
 /// A new member notifies systemd only after it has caught up, which may exceed the usual start timeout.
-fn allow_for_catching_up(unit: &str, allowed: bool) -> Result<(), Error> {
+fn allow_for_catching_up(unit: &str, is_extended: bool) -> Result<(), Error> {
     let path = Path::new("/run/systemd/system").join(format!("{unit}.d/zz-quorate-join.conf"));
     unit::mark_reload_pending()?;
-    let longer = format!("[Service]\nTimeoutStartSec={}\n", CATCH_UP_TIMEOUT.as_secs());
-    if allowed { file::write_flag(&path, &longer) } else { remove_if_present(&path) }
+    let drop_in = format!("[Service]\nTimeoutStartSec={}\n", CATCH_UP_TIMEOUT.as_secs());
+    if is_extended { file::write_flag(&path, &drop_in) } else { remove_if_present(&path) }
 }
 
 /// Like [`change`], for the Kubernetes etcd.
-pub fn change_of_kubernetes(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
+pub fn change_of_kubernetes(name: &str, endpoints: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
     let member = (components::ETCD_UNITS[1], Path::new(components::reserved::KUBE_ETCD_DATA));
-    let changed = change_in(&components::kube_etcd_access(through), member, name, change);
+    let changed = change_in(&components::kube_etcd_access(endpoints), member, name, change);
     changed.map_err(|error| Error::Noted(Note::of_kube_etcd(&error.note())))
 }
 
 fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &EtcdChange) -> Result<(), Error> {
-    let client = Client::new(access).map_err(|t| change_error(name, &t))?;
+    let client = Client::new(access).map_err(|e| change_error(name, &e))?;
     match change {
         EtcdChange::Join { peer_url, flag } => {
-            let me = |m: &&EtcdMember| m.name == name || m.peer_urls.contains(peer_url);
-            let members = retry_change(name, CHANGE_TIMEOUT, || join(&client, peer_url, me))?;
+            let is_this_member = |m: &&EtcdMember| m.name == name || m.peer_urls.contains(peer_url);
+            let members = retry_change(name, CHANGE_TIMEOUT, || join(&client, peer_url, is_this_member))?;
             set_aside(data)?;
             allow_for_catching_up(unit, true)?;
-            let others = members.iter().filter(|m| !me(m)).flat_map(initial_cluster_entries);
+            let others = members.iter().filter(|m| !is_this_member(m)).flat_map(initial_cluster_entries);
             let all: Vec<_> = others.chain([format!("{name}={peer_url}")]).collect();
             let environment = format!("ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={}\n", all.join(","));
             file::write_flag(flag, &environment)
@@ -88,10 +89,10 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
         }
         EtcdChange::Leave { peer_url } => retry_change(name, CHANGE_TIMEOUT, || {
             let members = client.members(request_deadline())?;
-            let leaves = |m: &&EtcdMember| {
+            let is_leaving = |m: &&EtcdMember| {
                 if m.name.is_empty() { m.peer_urls.contains(peer_url) } else { m.name == name }
             };
-            members.iter().filter(leaves).try_for_each(|m| client.remove(&m.id, request_deadline()))
+            members.iter().filter(is_leaving).try_for_each(|m| client.remove(&m.id, request_deadline()))
         }),
     }
 }
@@ -100,13 +101,13 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
 fn join(
     client: &Client,
     peer_url: &str,
-    me: impl Fn(&&EtcdMember) -> bool + Copy,
+    is_this_member: impl Fn(&&EtcdMember) -> bool + Copy,
 ) -> Result<Vec<EtcdMember>, EtcdError> {
     let members = client.members(request_deadline())?;
     // A member that has started before had data on which its vote relied, so its identity cannot be reused.
-    let former = members.iter().filter(me).filter(|m| !m.client_urls.is_empty());
+    let former = members.iter().filter(is_this_member).filter(|m| !m.client_urls.is_empty());
     former.clone().try_for_each(|m| client.remove(&m.id, request_deadline()))?;
-    if members.iter().filter(me).count() == former.count() {
+    if members.iter().filter(is_this_member).count() == former.count() {
         client.add_learner(peer_url, request_deadline())?;
     }
     client.members(request_deadline())

@@ -18,7 +18,7 @@ const KEY: &str = "quorate/probe";
 const NEVER: u64 = 1;
 /// For the member list, which a member does not return while it waits for its peers.
 const MEMBER_LIST_TIMEOUT: Duration = Duration::from_millis(800);
-/// The argument of a note that names whose journal to read.
+/// The note argument for the unit whose journal the operator should read.
 const UNIT: &str = "unit";
 
 /// The client of the last successful probe, so that a daemon does not need a TLS handshake for every probe.
@@ -27,7 +27,7 @@ static CACHED_CLIENT: Mutex<Option<(Access, Client)>> = Mutex::new(None);
 /// The cached client if it has the same `access`, or a new one.
 fn client(access: &Access) -> Result<Client, EtcdError> {
     match CACHED_CLIENT.lock().unwrap_or_else(PoisonError::into_inner).take() {
-        Some((kept, client)) if kept == *access => Ok(client),
+        Some((cached, client)) if cached == *access => Ok(client),
         _ => Client::new(access),
     }
 }
@@ -42,14 +42,15 @@ pub fn members(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -
 
 pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
     let mut seen = probe_member(address, access, expected);
-    let of_kubernetes = access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES);
+    let is_kubernetes = access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES);
     if !seen.ok {
-        seen.note = super::integrity::damage(components::ETCD_UNITS[usize::from(of_kubernetes)]).or(seen.note);
+        seen.note = super::integrity::damage(components::ETCD_UNITS[usize::from(is_kubernetes)]).or(seen.note);
     }
-    if of_kubernetes {
-        let named = |note: Note| if note.args.contains_key(UNIT) { note.with(UNIT, "quorate-kube-etcd") } else { note };
-        seen.note = seen.note.map(named).as_ref().map(Note::of_kube_etcd);
-        seen.readings.entry(wire::LEADS.to_owned()).and_modify(|what| what.insert_str(0, "kube-"));
+    if is_kubernetes {
+        let with_kube_unit =
+            |note: Note| if note.args.contains_key(UNIT) { note.with(UNIT, "quorate-kube-etcd") } else { note };
+        seen.note = seen.note.map(with_kube_unit).as_ref().map(Note::of_kube_etcd);
+        seen.readings.entry(wire::LEADS.to_owned()).and_modify(|value| value.insert_str(0, "kube-"));
     } else if !seen.ok && Path::new(components::ETCD_LOCAL_ONLY).exists() {
         seen.note = Some(components::etcd_own_local_only(&super::settings()));
     }
@@ -72,7 +73,8 @@ fn probe_member(address: SocketAddr, access: &Access, expected: &[String]) -> Pr
         compares: vec![Compare::Modified { key: KEY.to_owned(), revision: NEVER }],
         changes: vec![Change::Put { key: KEY.to_owned(), value: vec![], lease: None }],
     };
-    // A member can reject a write without asking the others. A linearizable read proves the quorum that leases need.
+    // A member can reject a write without contacting the others. A linearizable read proves the quorum that leases
+    // need.
     let alarm = |note| match client.range(KEY, deadline) {
         Ok(_) => ProbeResult::bad(note).reading(wire::READ_ONLY, "yes"),
         Err(_) => ProbeResult::bad(note),
@@ -108,18 +110,18 @@ fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
     let extra: Vec<_> = members
         .iter()
         .filter(|m| !expected.contains(&m.name))
-        // One that never started has no name yet.
+        // A member that never started has no name yet.
         .map(|m| if m.name.is_empty() { m.peer_urls.join(" ") } else { m.name.clone() })
         .collect();
     let list = |names: &[String]| if names.is_empty() { "-".to_owned() } else { names.join(", ") };
-    let same = expected.is_empty() || (missing.is_empty() && extra.is_empty());
+    let is_match = expected.is_empty() || (missing.is_empty() && extra.is_empty());
     let note = || {
         let note = Note::new("etcd-members-differ").with("missing", list(&missing)).with("extra", list(&extra));
         let note = note.with("unlisted", extra.len());
         let state = if missing.is_empty() { "complete" } else { "incomplete" };
         note.with("state", state).with("joined", expected.len() - missing.len()).with("of", expected.len())
     };
-    let seen = ProbeResult { note: (!same).then(note), ..ProbeResult::good() };
+    let seen = ProbeResult { note: (!is_match).then(note), ..ProbeResult::good() };
     let seen = if missing.is_empty() { seen } else { seen.reading(NOT_JOINED, missing.join(" ")) };
     let names: Vec<_> = members.iter().map(|m| m.name.as_str()).collect();
     seen.reading(reading::ETCD_MEMBERS, names.join(" "))
@@ -155,10 +157,10 @@ mod tests {
     }
 
     #[test]
-    fn members_must_be_exactly_the_expected_ones() {
+    fn missing_extra_and_learner_members_cause_a_warning() {
         let expected = ["a".to_owned(), "b".to_owned()];
         let note = |names: &[&str]| compare(&expected, &members(names)).note.map(|n| n.to_string()).unwrap_or_default();
-        assert!(compare(&expected, &members(&["a"])).ok, "it serves all the same");
+        assert!(compare(&expected, &members(&["a"])).ok, "the member still serves");
         assert_eq!(compare(&[], &members(&["a"])).note, None);
         assert_eq!(note(&["b", "a"]), "");
         assert_eq!(note(&["a"]), "etcd-members-differ extra=- joined=1 missing=b of=2 state=incomplete unlisted=0");
@@ -176,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_that_cannot_be_read_is_named() {
+    fn an_unreadable_certificate_is_reported_with_its_path() {
         let path = Path::new("/nonexistent/ca.crt");
         let address = "127.0.0.1:1".parse().unwrap();
         let note = member(address, &Access::one(address, path, path, path), &[]).note.unwrap();

@@ -19,14 +19,14 @@ pub fn purge_history(shared: bool) -> Result<(), Error> {
     let failed = |member: &str, error: EtcdError| {
         Error::Noted(Note::new("kubernetes-purge-failed").with("member", member).with("error", error))
     };
-    let survey = || {
+    let read_state = || {
         let local = Client::new(&access)?;
         Ok((
             local.members(Instant::now() + QUERY_TIMEOUT)?,
             local.range("quorate-revision", Instant::now() + QUERY_TIMEOUT)?.revision,
         ))
     };
-    let (members, revision) = survey().map_err(|error| failed("127.0.0.1", error))?;
+    let (members, revision) = read_state().map_err(|error| failed("127.0.0.1", error))?;
     let mut clients = Vec::new();
     // A member stops serving while it defragments, so all others must be up.
     for member in &members {

@@ -37,7 +37,7 @@ fn destination(client: &TcpStream) -> io::Result<Option<SocketAddr>> {
 }
 
 fn relay(mut client: &TcpStream, routes: &BTreeMap<SocketAddr, SocketAddr>) -> io::Result<()> {
-    let Some(address) = destination(client)?.and_then(|asked| routes.get(&asked)) else {
+    let Some(address) = destination(client)?.and_then(|requested| routes.get(&requested)) else {
         return client.write_all(b"HTTP/1.1 403 Forbidden\r\n\r\n");
     };
     let peer = TcpStream::connect_timeout(address, TIMEOUT)?;
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn a_former_address_reaches_the_new_one_and_others_are_refused() {
+    fn the_proxy_forwards_a_former_address_and_rejects_unlisted_ones() {
         let [former, peer] = [(); 2].map(|()| TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap());
         let [former_address, address] = [&former, &peer].map(|listener| listener.local_addr().unwrap());
         let proxy = start([(former_address, address)].into()).unwrap();

@@ -1,4 +1,4 @@
-//! Updates what etcd stores about hosts that have another name or address. Every operation is safe to repeat.
+//! Updates etcd's records of hosts whose name or address has changed. Every operation is safe to repeat.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::retries::{change_error, request_deadline, retry_change};
 use super::{Access, Change, Client, Compare, Entry, EtcdError, Swap, Txn, redirect};
 
-/// For a member to replay its log and find a quorum.
+/// The time for a member to replay its log and find a quorum.
 const START_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Starts the member behind a proxy, and waits until it is part of a quorum under its name.
@@ -45,8 +45,9 @@ pub(crate) fn start_redirected(
 /// Succeeds when the answering member lists none of the former peer addresses.
 pub(crate) fn update_peers(client: &Client, moved: &[(SocketAddr, SocketAddr)]) -> Result<(), EtcdError> {
     for member in client.members(request_deadline())? {
-        let is_its = |(former, _): &&(SocketAddr, SocketAddr)| member.peer_urls.contains(&format!("https://{former}"));
-        if let Some((_, address)) = moved.iter().find(is_its) {
+        let is_member_address =
+            |(former, _): &&(SocketAddr, SocketAddr)| member.peer_urls.contains(&format!("https://{former}"));
+        if let Some((_, address)) = moved.iter().find(is_member_address) {
             client.update_member(&member.id, &format!("https://{address}"), request_deadline())?;
         }
     }

@@ -41,7 +41,7 @@ pub struct Status {
 }
 
 impl Status {
-    /// The member that answered.
+    /// The ID of the member that answered.
     pub fn member(&self) -> &str {
         &self.header.member_id
     }
@@ -51,17 +51,14 @@ impl Status {
         self.header.revision
     }
 
-    /// The Raft term of the member.
     pub fn raft_term(&self) -> &str {
         &self.header.raft_term
     }
 
-    /// Whether the CORRUPT alarm is active.
     pub fn has_corrupt_alarm(&self) -> bool {
         self.errors.iter().any(|error| error.contains("alarm:CORRUPT"))
     }
 
-    /// Whether it knows no leader.
     pub fn leaderless(&self) -> bool {
         matches!(self.leader.as_str(), "" | "0")
     }
@@ -77,7 +74,6 @@ pub struct Range {
     pub entries: Vec<Entry>,
 }
 
-/// A key with its value.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 pub struct Entry {
     #[serde(deserialize_with = "text")]
@@ -148,14 +144,14 @@ struct Member {
 
 impl From<Members> for Vec<EtcdMember> {
     fn from(members: Members) -> Self {
-        let one = |m: Member| EtcdMember {
+        let convert = |m: Member| EtcdMember {
             id: m.id,
             name: m.name,
             peer_urls: m.peer_urls,
             client_urls: m.client_urls,
             learner: m.learner,
         };
-        members.members.into_iter().map(one).collect()
+        members.members.into_iter().map(convert).collect()
     }
 }
 

@@ -8,7 +8,7 @@ use wire::Note;
 
 use super::EtcdError;
 
-/// For one request. A membership change waits for a quorum.
+/// A membership change waits for a quorum.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 const RETRY_INTERVAL: Duration = Duration::from_millis(300);
 

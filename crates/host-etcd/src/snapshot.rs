@@ -26,7 +26,7 @@ const CHUNK_BYTES: u64 = 4 << 20;
 const ORPHAN_AGE: Duration = Duration::from_secs(24 * 3600);
 const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
 const REVISIONS_PER_MS: u128 = 100;
-/// For a host whose clock is behind.
+/// The lower bound applies on a host whose clock is behind.
 const MIN_REVISION_BUMP: u128 = 1_000_000;
 
 /// A snapshot streamed from a member. If it is read to the end without an error, it is complete.
@@ -60,10 +60,10 @@ impl Stream {
             return Ok(None);
         }
         let Line { result, error } = serde_json::from_slice(&line)?;
-        let Some(piece) = result else {
+        let Some(chunk) = result else {
             return Err(io::Error::other(format!("etcd aborted the snapshot: {}", error.unwrap_or_default())));
         };
-        STANDARD.decode(piece.blob).map(Some).map_err(io::Error::other)
+        STANDARD.decode(chunk.blob).map(Some).map_err(io::Error::other)
     }
 }
 
@@ -75,9 +75,9 @@ impl Read for Stream {
                 return Ok(read);
             }
             match self.next()? {
-                Some(piece) => {
-                    self.proof.update(&piece);
-                    self.piece = io::Cursor::new(piece);
+                Some(chunk) => {
+                    self.proof.update(&chunk);
+                    self.piece = io::Cursor::new(chunk);
                 }
                 None if self.proof.clone().is_intact() => return Ok(0),
                 None => {
@@ -110,7 +110,7 @@ pub fn take(client: &Client) -> Result<SnapshotReply, Error> {
     let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new("snapshot-failed").with("error", error));
     let mut stream = client.snapshot().map_err(|error| failed(&error))?;
     let mut reply = stage(|file| io::copy(&mut stream, file).map(drop).map_err(|error| failed(&error)))?;
-    // Only a warning: this may be the last copy.
+    // Only a warning, because this snapshot may be the last copy of the data.
     if let SnapshotReply::Kept { warning, .. } = &mut reply {
         *warning = is_suspect(client).unwrap_or(false).then(corrupt_alarm);
     }
@@ -127,25 +127,27 @@ pub fn corrupt_alarm() -> Note {
 }
 
 /// Reads a chunk of the staged snapshot.
-pub fn read(at: u64) -> Result<SnapshotReply, Error> {
+pub fn read(offset: u64) -> Result<SnapshotReply, Error> {
     let path = staging_path();
-    let mut piece = Vec::new();
+    let mut chunk = Vec::new();
     let mut file = fs::File::open(&path).map_err(Error::file("cannot open", &path))?;
-    file.seek(SeekFrom::Start(at))
-        .and_then(|_| file.take(CHUNK_BYTES).read_to_end(&mut piece))
+    file.seek(SeekFrom::Start(offset))
+        .and_then(|_| file.take(CHUNK_BYTES).read_to_end(&mut chunk))
         .map_err(Error::file("cannot read", &path))?;
-    Ok(SnapshotReply::Piece { data: STANDARD.encode(piece) })
+    Ok(SnapshotReply::Piece { data: STANDARD.encode(chunk) })
 }
 
 /// Writes a chunk of the staged snapshot.
-pub fn write(at: u64, data: &str) -> Result<SnapshotReply, Error> {
-    if at == 0 {
+pub fn write(offset: u64, data: &str) -> Result<SnapshotReply, Error> {
+    if offset == 0 {
         remove_orphans();
     }
     let path = staging_path();
     let data = STANDARD.decode(data).map_err(|e| Error::Damaged(e.to_string()))?;
-    let mut file = open(&path, at == 0)?;
-    file.seek(SeekFrom::Start(at)).and_then(|_| file.write_all(&data)).map_err(Error::file("cannot write", &path))?;
+    let mut file = open(&path, offset == 0)?;
+    file.seek(SeekFrom::Start(offset))
+        .and_then(|_| file.write_all(&data))
+        .map_err(Error::file("cannot write", &path))?;
     describe_staged(&path)
 }
 
@@ -154,11 +156,11 @@ pub fn remove_staged() -> Result<SnapshotReply, Error> {
     Ok(SnapshotReply::Dropped)
 }
 
-/// Readable only by its owner, because etcd may hold the secrets of whole platforms.
-fn open(path: &Path, empty: bool) -> Result<fs::File, Error> {
+/// The file is readable only by its owner, because etcd may hold the secrets of whole platforms.
+fn open(path: &Path, truncate: bool) -> Result<fs::File, Error> {
     OpenOptions::new()
         .create(true)
-        .truncate(empty)
+        .truncate(truncate)
         .write(true)
         .mode(0o600)
         .open(path)
@@ -197,7 +199,7 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
         _ => {}
     }
     let (from, to) = (snapshot.display().to_string(), new.display().to_string());
-    let alone = format!("{name}={peer_url}");
+    let initial_cluster = format!("{name}={peer_url}");
     // Without a unique token, members of two clusters with the same initial configuration would accept each other.
     let token = format!("restored-{}", SystemTime::UNIX_EPOCH.elapsed().map_or(0, |t| t.as_secs()));
     let tool = restore_tool(data);
@@ -205,7 +207,7 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
     let invalidation: Vec<_> = bump.iter().flat_map(|bump| [bump.as_str(), "--mark-compacted"]).collect();
     let arguments = [
         ["snapshot", "restore"].as_slice(),
-        &[&from, "--data-dir", &to, "--name", name, "--initial-cluster", &alone],
+        &[&from, "--data-dir", &to, "--name", name, "--initial-cluster", &initial_cluster],
         &["--initial-advertise-peer-urls", peer_url, "--initial-cluster-token", &token],
         &invalidation,
     ];
@@ -228,15 +230,15 @@ fn revision_bump(data: &Path, tool: &str, snapshot: &str) -> Option<u128> {
     })
 }
 
-/// The target grows faster than etcd can write, so it also exceeds the revisions after an earlier restore.
+/// The target revision grows faster than etcd can write, so it also exceeds the revisions after an earlier restore.
 fn bump_towards_clock(revision: u64, since_epoch: Duration) -> u128 {
     (since_epoch.as_millis() * REVISIONS_PER_MS).saturating_sub(revision.into()).max(MIN_REVISION_BUMP)
 }
 
 /// The tool of the version that will open the data. 3.4 has only etcdctl, and from 3.6 on only etcdutl can restore.
 fn restore_tool(data: &Path) -> String {
-    let of_kubernetes = data == Path::new(components::reserved::KUBE_ETCD_DATA);
-    match host_system::upstream::configured_etcd().filter(|_| of_kubernetes) {
+    let is_kubernetes = data == Path::new(components::reserved::KUBE_ETCD_DATA);
+    match host_system::upstream::configured_etcd().filter(|_| is_kubernetes) {
         Some(version) => format!("{}/etcdutl", wire::upstream::Project::Etcd.directory(&version)),
         None if succeed("etcdutl", &["version"], DEFAULT_TIMEOUT).is_ok() => "etcdutl".to_owned(),
         None => "etcdctl".to_owned(),
@@ -262,7 +264,7 @@ pub(super) fn set_aside(data: &Path) -> Result<(), Error> {
         return Ok(());
     }
     let free = (1..).map(|n| data.with_extension(format!("former-{n}"))).find(|path| !path.exists());
-    free.map_or(Ok(()), |beside| fs::rename(data, &beside).map_err(Error::file("cannot move away", data)))
+    free.map_or(Ok(()), |sibling| fs::rename(data, &sibling).map_err(Error::file("cannot move away", data)))
 }
 
 #[cfg(test)]

@@ -36,12 +36,11 @@ pub struct Txn {
     pub changes: Vec<Change>,
 }
 
-/// How a transaction ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Swap {
-    /// Done, at this revision.
+    /// The revision of the commit.
     Done(u64),
-    /// A comparison failed, and nothing was changed.
+    /// Nothing was changed.
     Changed,
 }
 
@@ -89,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_transaction_is_written_as_the_gateway_reads_it() {
+    fn a_transaction_is_serialized_in_the_json_gateway_format() {
         let txn = Txn {
             compares: vec![
                 Compare::Created { key: "foo".into(), revision: 0 },

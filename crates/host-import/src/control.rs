@@ -24,7 +24,7 @@ impl Control {
         self.is_cancelled.load(Ordering::Relaxed)
     }
 
-    /// Fails once the import was aborted or the lease was lost. Long work calls it before each change.
+    /// Fails once the import was aborted or the lease was lost. Long operations call it before each change.
     pub fn checkpoint(&self) -> Result<(), Error> {
         if self.is_cancelled() { Err(Error::Noted(Note::new(INTERRUPTED))) } else { Ok(()) }
     }

@@ -1,4 +1,5 @@
-//! The cutover: verifies while the source still runs, so that the pause covers only what has changed since.
+//! The cutover. It verifies the tables while the source still accepts writes, so that the write pause covers only later
+//! changes.
 
 mod manual;
 
@@ -18,7 +19,7 @@ use crate::{publish, source};
 
 /// Writes are stopped once a round of catching up is this short.
 const CAUGHT_UP_THRESHOLD: Duration = Duration::from_millis(500);
-/// Rounds in a row that are no shorter than the shortest so far.
+/// Catching up fails after this many consecutive rounds that are no shorter than the shortest so far.
 const MAX_ROUNDS_WITHOUT_GAIN: u32 = 10;
 /// The time in the pause for comparisons that the announced downtime does not include.
 const EXTRA_COMPARE_BUDGET: Duration = Duration::from_secs(1);
@@ -66,10 +67,11 @@ impl Run<'_> {
         self.stale.iter().filter(|id| !self.is_deferred(id)).cloned().collect()
     }
 
-    /// The pause. A worker that takes over starts it again, because the source may have restarted meanwhile.
+    /// Stops the source's writes, and synchronizes the remaining changes. A worker that takes over repeats this,
+    /// because the source may have restarted meanwhile.
     pub fn cut_over(&mut self) -> Result<(), Error> {
         let server = self.source()?;
-        // MariaDB's sessions are about to be ended.
+        // On MariaDB, the freeze kills all client sessions, including this one.
         self.monitor = None;
         let mut admin = source::open_short(server)?;
         let peers = freeze::require_standalone(&mut admin)?;
@@ -97,7 +99,7 @@ impl Run<'_> {
         }
         self.save()?;
         self.synchronize(&mut source::open_all(server, self.jobs())?, &extra, true)?;
-        // The same session proves that the source has not restarted with its writable settings.
+        // The session is still open, so the source has not restarted with its writable settings.
         let settings = Settings::read(&mut admin)?;
         if !settings.resume().is_empty() || (end.is_some() && source::cursor(&mut admin)? != end) {
             return Err(Error::Noted(Note::new("import-job-source-written")));

@@ -98,9 +98,9 @@ impl Run<'_> {
     /// Applies the log up to `end`, which is the end of a transaction. Afterwards every table is either stale or at `end`.
     pub fn follow(&mut self, end: &Cursor) -> Result<(), Error> {
         loop {
-            let Err(setback) = self.try_follow(end) else { return Ok(()) };
+            let Err(cause) = self.try_follow(end) else { return Ok(()) };
             self.reload()?;
-            match setback {
+            match cause {
                 FollowError::Rejected(table, error) => {
                     tracing::warn!(%table, error, "cannot apply a change; the table will be synchronized");
                     if !self.rejected.insert(table.clone()) {
@@ -158,7 +158,7 @@ impl Run<'_> {
     fn apply(&mut self, follower: &mut Follower, event: &Event) -> Result<bool, FollowError> {
         use EventType::*;
         let (header, position) = (event.header(), &mut follower.cursor.position);
-        // Events that the server makes up or repeats have no position.
+        // Artificial and repeated events have no position.
         if follower.has_format {
             position.offset = position.offset.max(header.log_pos().into());
         }
@@ -173,7 +173,7 @@ impl Run<'_> {
                     Effect::AllTables => self.skip_event(event, position)?,
                 }
             }
-            // The first one only repeats the request.
+            // The first Rotate event only repeats the requested position.
             Ok(ROTATE_EVENT) if follower.has_format => {
                 let rotate: RotateEvent<'_> = event.read_event()?;
                 *position = Position { file: rotate.name().into_owned(), offset: rotate.position() };
@@ -206,7 +206,7 @@ impl Run<'_> {
         Ok(false)
     }
 
-    /// For an event that may have changed any table. Its text is not logged, because it can contain secrets.
+    /// Skips an event that may have changed any table. Its text is not logged, because it can contain secrets.
     fn skip_event(&mut self, event: &Event, end: &Position) -> Result<(), Error> {
         if !self.is_all_stale() {
             let event_type = event.header().event_type_raw();
@@ -244,14 +244,15 @@ impl Run<'_> {
         if self.is_deferred(table) {
             return Ok(self.mark_stale([table.clone()])?);
         }
-        // Unlike MySQL, MariaDB then omits stored generated columns, and the target would keep their old values.
+        // In a partial row image, MariaDB (unlike MySQL) omits stored generated columns, and the target would keep
+        // their old values.
         if row_event::is_partial_mariadb_update(event)? && self.has_stored_generated_column(table) {
             let error = "the update may omit a stored generated column, because binlog_row_image is not FULL";
             return Err(FollowError::Rejected(table.clone(), error.to_owned()));
         }
         self.unverified.insert(table.clone());
         match self.session.change(&row_event::rows_statement(map, event)?) {
-            // A lock conflict says nothing about the event.
+            // A lock conflict does not mean that the event is invalid.
             Err(error) if error.is_lock_conflict() => Err(error.into()),
             Err(SessionError::Refused(error)) => Err(FollowError::Rejected(table.clone(), error.to_string())),
             Err(SessionError::Missing(error)) => Err(FollowError::Rejected(table.clone(), error)),
@@ -262,7 +263,8 @@ impl Run<'_> {
     fn has_stored_generated_column(&self, id: &TableId) -> bool {
         let schema = self.plan.schemas.iter().find(|schema| schema.name == id.schema);
         let table = schema.and_then(|schema| schema.tables.iter().find(|table| table.name == id.table));
-        table.is_some_and(|table| lexer::tokens(&table.create).any(|word| word.is("STORED") || word.is("PERSISTENT")))
+        table
+            .is_some_and(|table| lexer::tokens(&table.create).any(|token| token.is("STORED") || token.is("PERSISTENT")))
     }
 
     /// Foreign keys cascade without log events, and are checked against other tables, so connected tables become stale too.

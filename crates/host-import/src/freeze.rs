@@ -10,7 +10,7 @@ use wire::Note;
 
 use crate::source::{self, Channel};
 
-/// For open commits and table locks, and for ended sessions to roll back.
+/// The time for open commits and table locks to end, and for killed sessions to roll back.
 const FREEZE_TIMEOUT: Duration = Duration::from_secs(10);
 const CLIENTS: &str = "SELECT ID FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() \
      AND USER NOT IN ('system user', 'event_scheduler') AND COMMAND NOT IN ('Daemon', 'Binlog Dump')";
@@ -39,7 +39,7 @@ impl Settings {
 
     /// The variables to change, in order, each with its present and its new value.
     fn changes(&self) -> Vec<(&'static str, &'static str, &'static str)> {
-        // Events can write as an administrator, and a scheduler that cannot write may stop for good.
+        // Events can write as an administrator, and a scheduler that cannot write may stop permanently.
         let mut changes =
             vec![("event_scheduler", "ON", "OFF"), ("read_only", "OFF", "ON"), ("super_read_only", "OFF", "ON")];
         if !self.has_super_read_only() {
@@ -65,7 +65,7 @@ impl Settings {
     }
 }
 
-/// Names the privileges that the cutover needs, unless the source is unreachable.
+/// An error that lists the privileges that the cutover needs, unless the source is unreachable.
 fn freeze_error(cause: SessionError) -> Error {
     match cause {
         SessionError::Unresponsive(_) => source::error(cause),
@@ -103,7 +103,7 @@ pub(crate) fn freeze(session: &mut Session) -> Result<(), Error> {
     if settings.has_super_read_only() { Ok(()) } else { end_clients(session).map_err(freeze_error) }
 }
 
-/// Refuses a stopped source with a prepared XA transaction, because `XA COMMIT` ignores `read_only`.
+/// Refuses a frozen source with a prepared XA transaction, because `XA COMMIT` ignores `read_only`.
 pub(crate) fn require_no_prepared(session: &mut Session) -> Result<(), Error> {
     // On MySQL 8, `XA RECOVER` would need a privilege of its own.
     if lists_prepared(&engine_report(session).map_err(freeze_error)?) {
@@ -132,14 +132,14 @@ fn lists_prepared(report: &str) -> bool {
     report.lines().any(|line| line.starts_with("---TRANSACTION ") && line.contains("(PREPARED)"))
 }
 
-/// A session keeps the access mode that it started with.
+/// Needed because a session keeps the access mode that it started with.
 fn end_clients(session: &mut Session) -> Result<(), SessionError> {
-    // Without the PROCESS privilege, which this needs too, the list would show only this account's sessions.
+    // Fails without the PROCESS privilege, without which the process list would show only this account's sessions.
     session.change("SHOW ENGINE INNODB STATUS")?;
     let clients: Vec<u64> = session.column(CLIENTS)?;
     for id in &clients {
         match session.change(&format!("KILL CONNECTION {id}")) {
-            // It has ended by itself.
+            // The session has already ended.
             Err(SessionError::Refused(error)) if error.code == code::UNKNOWN_CONNECTION => {}
             result => result.map(drop)?,
         }
@@ -153,7 +153,7 @@ fn end_clients(session: &mut Session) -> Result<(), SessionError> {
     Ok(())
 }
 
-/// Runs the statements of [`Settings::resume`].
+/// Runs the statements of [`Settings::restore_statements`].
 pub(crate) fn thaw(session: &mut Session, resume: &[String]) -> Result<(), Error> {
     let present = Settings::read(session)?;
     if let Err(cause) = resume.iter().try_for_each(|statement| session.change(statement).map(drop)) {
@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn prepared_transactions_are_found_in_the_engine_report() {
+    fn prepared_xa_transactions_are_found_in_innodb_status() {
         for (report, expected) in [
             ("---TRANSACTION 4221, not started\n---TRANSACTION 2776, ACTIVE (PREPARED) 1 sec\n", true),
             ("---TRANSACTION 538, ACTIVE (PREPARED) 1 sec recovered trx\n", true),

@@ -1,4 +1,4 @@
-//! The state of an import, and how orders and failures change it. No I/O.
+//! The state of an import, and how the operator's commands and failures change it. No I/O.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use wire::database::import::{Options, Order, Phase, Status, TableId};
 pub(crate) struct Job {
     pub status: Status,
     pub options: Options,
-    /// A cutover or a publication that has not finished.
+    /// The operator's unfinished command: a cutover or a publication.
     pub order: Option<Order>,
     /// Every staged table holds a state that the source once had. False while tables are being copied.
     pub is_complete: bool,
@@ -39,7 +39,7 @@ impl Job {
         self.status.is_dump || self.options.once
     }
 
-    /// The job after an order; `None` if the order is already in progress.
+    /// The job after a command. `None` if the command is already in progress.
     pub fn after_order(&self, order: Order) -> Result<Option<Self>, Note> {
         use Order::{Cutover, ManualCutover, Verify};
         use Phase::{Aborted, Aborting, Copying, CuttingOver, Done, Following, Publishing, Verifying};
@@ -56,7 +56,7 @@ impl Job {
             (_, Aborting | Aborted) => return Err(Note::new("import-job-aborted")),
             (Order::Publish, _) if !self.is_complete => return Err(Note::new("import-job-incomplete")),
             (Order::Publish, _) => (next.status.phase, next.order) = (Publishing, Some(order)),
-            // The remaining orders belong to a cutover.
+            // The remaining commands belong to a cutover.
             _ if self.has_no_cutover() => return Err(Note::new("import-job-no-cutover")),
             (_, Copying) => return Err(Note::new("import-job-still-copying")),
             (_, Following) => (next.status.phase, next.order) = (Verifying, Some(order)),
@@ -65,7 +65,8 @@ impl Job {
         Ok(Some(next))
     }
 
-    /// Ends a cutover or a publication that has changed nothing live. The worker then restores writes on the source.
+    /// Ends a cutover or a publication that has not changed any live table. The worker then restores writes on the
+    /// source.
     pub fn cancel_cutover(&mut self) {
         if matches!(self.status.phase, Phase::Verifying | Phase::CuttingOver | Phase::Publishing) {
             (self.status.phase, self.order, self.is_called_off) = (Phase::Following, None, true);
@@ -94,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn orders_are_accepted_only_where_they_are_safe() {
+    fn import_commands_are_accepted_only_in_safe_phases() {
         for (phase, is_complete, order, expected) in [
             (Following, true, CUTOVER, Ok(Some(Verifying))),
             (Following, false, CUTOVER, Ok(Some(Verifying))),
@@ -118,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn a_verification_counts_only_for_the_manual_cutover_that_follows_it() {
+    fn a_verification_result_is_kept_only_for_a_manual_cutover() {
         let verified = Job { verified: Some(BTreeSet::new()), ..job(Following, true) };
         for (order, expected) in
             [(Order::ManualCutover { verify_all: false }, true), (Order::Verify, false), (CUTOVER, false)]
@@ -128,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_reason_for_a_failed_cutover_outlasts_a_recovery() {
+    fn a_later_failure_keeps_the_cutover_error_only_if_the_source_is_frozen() {
         for (freeze, expected) in [(None, false), (Some(Freeze::default()), true)] {
             let mut job = Job { freeze, ..job(Verifying, true) };
             job.cancel_cutover();
@@ -139,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn the_source_stays_stopped_only_while_the_cutover_can_still_succeed() {
+    fn the_source_is_unfrozen_only_after_a_cancelled_or_aborted_cutover() {
         for phase in [CuttingOver, Publishing] {
             let mut job = Job { freeze: Some(Freeze::default()), order: Some(CUTOVER), ..job(phase, true) };
             assert!(!job.must_thaw());

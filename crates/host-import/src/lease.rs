@@ -16,11 +16,11 @@ use crate::record::{self, Holder, JOB, LEASE, Row, TABLE};
 use crate::target::Target;
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
-/// A holder whose heartbeats have failed for so long stops working.
+/// A holder whose heartbeats have failed for this long stops working.
 const VALIDITY: Duration = Duration::from_secs(15);
 /// Another process takes over after this time without a heartbeat.
 const EXPIRY: Duration = Duration::from_secs(30);
-/// For cancelled work to end. A thread that waits for an unresponsive source reaches no checkpoint.
+/// The time for cancelled work to end. A thread that waits for an unresponsive source reaches no checkpoint.
 const CANCEL_GRACE: Duration = Duration::from_secs(10);
 
 /// Measures the age of another process's heartbeat on this host's own clock.
@@ -126,7 +126,7 @@ impl Heartbeat {
         }
     }
 
-    /// Also cancels the work if an order or another holder has raised the token.
+    /// Also cancels the work if a command or another holder has raised the token.
     fn renew(&mut self, persistent: &mut Option<Session>) -> Result<(), Error> {
         let mut session = persistent.take().map_or_else(|| self.target.writer(), Ok)?;
         if record::read::<IgnoredAny>(&mut session, JOB)?.is_none_or(|job| job.token != self.token) {
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn a_holder_that_may_be_alive_is_replaced_only_after_its_heartbeat_has_stopped() {
+    fn a_lease_is_taken_over_only_if_it_expired_or_its_holder_is_gone() {
         let start = Instant::now();
         for (host, is_loader, is_only_writer, is_gone) in
             [("a", false, false, true), ("a", true, true, false), ("b", false, true, true), ("b", false, false, false)]

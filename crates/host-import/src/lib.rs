@@ -1,7 +1,7 @@
 //! Imports another server's data, or a dump, into this host's database.
 //!
-//! The data grows in staging schemas that no client uses, and gets its final names in one statement. The state of an import
-//! is a record in the database itself, so the worker on any database host can continue it.
+//! The data is copied into staging schemas that no client uses, and gets its final names in one statement. The state of
+//! an import is a record in the database itself, so the worker on any database host can continue it.
 
 mod catalog;
 mod control;

@@ -1,6 +1,6 @@
-//! The record of an import: one row of JSON for each of its parts, in a table that is replicated with the staged data.
+//! The persistent state of an import: one JSON row per part, in a table that is replicated with the staged data.
 //!
-//! Every row has a fencing token. A new lease or an order raises it, so that the previous worker's next write fails.
+//! Every row has a fencing token. A new lease or a command increments it, so the previous worker's next write fails.
 
 use std::collections::BTreeSet;
 
@@ -19,9 +19,9 @@ use crate::target::Target;
 pub(crate) const TABLE: &str = "quorate.`import`";
 pub(crate) const JOB: &str = "job";
 pub(crate) const PLAN: &str = "plan";
-/// Changes in the same transaction as the rows that it accounts for.
+/// The binlog position. Updated in the same transaction as the applied rows.
 pub(crate) const POSITION: &str = "position";
-/// The staged tables that do not correspond to the position.
+/// The staged tables that do not match the source at [`POSITION`].
 pub(crate) const STALE: &str = "stale";
 pub(crate) const LEASE: &str = "lease";
 
@@ -30,7 +30,7 @@ pub(crate) const LEASE: &str = "lease";
 #[serde(rename_all = "camelCase", default)]
 pub(crate) struct Holder {
     pub host: String,
-    /// The helper that loads a dump, rather than the host's worker.
+    /// The holder is the helper that loads a dump, not the host's worker.
     pub is_loader: bool,
     pub progress: Progress,
 }
@@ -44,9 +44,9 @@ impl Holder {
 pub(crate) struct Row<T> {
     pub value: T,
     pub token: u64,
-    /// Counts the writes.
+    /// Incremented by every write.
     pub version: u64,
-    /// By the clocks of two hosts; only for display.
+    /// Compares the clocks of two hosts, so it is only for display.
     pub age_seconds: u64,
 }
 
@@ -54,7 +54,7 @@ pub(crate) fn read<T: DeserializeOwned>(session: &mut Session, name: &str) -> Re
     select(session, name, "")
 }
 
-/// The value of a row that every record has.
+/// Reads a row that must exist.
 pub(crate) fn value<T: DeserializeOwned>(session: &mut Session, name: &str) -> Result<T, Error> {
     Ok(read(session, name)?.ok_or_else(replaced_error)?.value)
 }
@@ -91,25 +91,25 @@ fn replaced_error() -> Error {
     Error::Noted(Note::new("import-job-unknown"))
 }
 
-/// Runs `change` in a transaction that holds the job's row.
+/// Runs `change` in a transaction that locks the job's row.
 pub(crate) fn with_job<T>(
     session: &mut Session,
     change: impl FnOnce(&mut Session, Option<Row<Job>>) -> Result<T, Error>,
 ) -> Result<T, Error> {
     session.change("BEGIN")?;
     let result = select(session, JOB, "FOR UPDATE").and_then(|job| change(session, job));
-    let ended = session.change(if result.is_ok() { "COMMIT" } else { "ROLLBACK" });
+    let commit_result = session.change(if result.is_ok() { "COMMIT" } else { "ROLLBACK" });
     let value = result?;
-    ended?;
+    commit_result?;
     Ok(value)
 }
 
-/// The job, unless another import has taken its place.
+/// Fails if another import has replaced the job `id`.
 pub(crate) fn require(job: Option<Row<Job>>, id: &str) -> Result<Row<Job>, Error> {
     job.filter(|job| job.value.status.id == id).ok_or_else(replaced_error)
 }
 
-/// Replaces the record of a finished import.
+/// Creates the record. Replaces that of a finished import, and fails if an import is unfinished.
 pub(crate) fn create(session: &mut Session, job: &Job, plan: &Plan, holder: Option<&Holder>) -> Result<(), Error> {
     session.change("CREATE DATABASE IF NOT EXISTS quorate")?;
     session.change(&format!(
@@ -129,7 +129,7 @@ pub(crate) fn create(session: &mut Session, job: &Job, plan: &Plan, holder: Opti
         if let Some(last) = last.as_ref().map(|last| &last.value.status).filter(|last| !last.phase.is_finished()) {
             return Err(Error::Noted(Note::new("import-job-unfinished").with("source", &last.source)));
         }
-        // Of two first imports, the later one fails on the primary key.
+        // If two first imports race, the later `INSERT` fails on the primary key.
         let verb = if last.is_some() { "REPLACE" } else { "INSERT" };
         let token = last.map_or(1, |last| last.token + 1);
         for (name, value) in rows {
@@ -139,7 +139,7 @@ pub(crate) fn create(session: &mut Session, job: &Job, plan: &Plan, holder: Opti
     })
 }
 
-/// A position, and the server whose log it refers to.
+/// A binlog position, and the server that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, serde::Deserialize)]
 pub(crate) struct Cursor {
     pub server: String,
@@ -154,7 +154,7 @@ pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
     (status.has_order, status.is_source_stopped) = (order.is_some(), freeze.is_some());
     status.is_cutover_cancelled = is_called_off && freeze.is_none();
     status.position = value::<Option<Cursor>>(session, POSITION)?.map(|cursor| cursor.position);
-    // While the source fails, stale tables are as outdated as deferred ones, and `--source-lost` must show that.
+    // While reading the source fails, stale tables stay outdated like deferred ones. `--source-lost` must list them.
     if status.error.is_some() && status.phase == Phase::Following {
         let mut outdated: BTreeSet<TableId> = value(session, STALE)?;
         outdated.extend(status.deferred);
@@ -166,7 +166,7 @@ pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
     Ok(Some(status))
 }
 
-/// Changes the job and interrupts the worker, which then reads it again.
+/// Stores an operator's command in the job, and interrupts the worker so that it reloads the job.
 pub(crate) fn order(session: &mut Session, id: &str, order: Order) -> Result<(), Error> {
     with_job(session, |session, job| {
         let Row { value: job, token, .. } = require(job, id)?;
@@ -183,7 +183,6 @@ pub(crate) fn plan(session: &mut Session, id: &str) -> Result<Plan, Error> {
     value(session, PLAN)
 }
 
-/// Records that a dump is completely loaded.
 pub(crate) fn count_loaded(session: &mut Session, id: &str, tables: u64, rows: u64) -> Result<(), Error> {
     with_job(session, |session, job| {
         let Row { value: mut job, token, .. } = require(job, id)?;

@@ -1,4 +1,4 @@
-//! Brings the staged definitions and rows to a state of the source: the first copy, every resumption, and the verification.
+//! Synchronizes staged definitions and rows with the source: for the first copy, on resumption and for verification.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -34,7 +34,7 @@ impl Run<'_> {
         self.catch_up()?;
         let mut snapshot = Snapshot::take(self.source()?, self.jobs(), follows, &self.job.options, &self.control)?;
         self.reach(snapshot.cursor.as_ref())?;
-        // The source would keep waiting for this connection to read.
+        // Close the binlog stream: the source would block while it is not read.
         self.follower = None;
         self.read_definitions(true)?;
         let extra = if verify { self.tables.clone() } else { BTreeSet::new() };
@@ -44,28 +44,28 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Verifies all tables before a cutover. Fails if accounts have changed, so that the operator has not seen all warnings.
+    /// Verifies all tables before a cutover. Fails if there are new account warnings that the operator has not seen.
     pub fn refresh_for_cutover(&mut self) -> Result<(), Error> {
         let logins = |notes: &[Note]| -> BTreeSet<(String, String)> {
             let names = |note: &Note| note.args.get("names").cloned().unwrap_or_default();
-            let of_note = |note: &Note| {
+            let warnings_of = |note: &Note| {
                 names(note).split(", ").map(|name| (note.code.clone(), name.to_owned())).collect::<Vec<_>>()
             };
-            notes.iter().flat_map(of_note).collect()
+            notes.iter().flat_map(warnings_of).collect()
         };
         let shown = logins(&self.job.status.login_warnings);
         self.refresh(true)?;
-        let now = logins(&self.job.status.login_warnings);
-        let accounts: BTreeSet<_> = now.difference(&shown).map(|(_, name)| name.as_str()).collect();
+        let current = logins(&self.job.status.login_warnings);
+        let accounts: BTreeSet<_> = current.difference(&shown).map(|(_, name)| name.as_str()).collect();
         if accounts.is_empty() {
             return Ok(());
         }
         Err(Error::Noted(Note::new("import-job-new-login-warnings").with("names", Vec::from_iter(accounts).join(", "))))
     }
 
-    /// Applies the log up to its current end.
+    /// Applies the binlog up to its current end.
     pub fn catch_up(&mut self) -> Result<(), Error> {
-        let asked = Instant::now();
+        let started = Instant::now();
         let mut session = self.monitor.take().map_or_else(|| source::open_short(self.source()?), Ok)?;
         let end = if self.cursor.is_some() {
             source::cursor(&mut session)?
@@ -74,15 +74,15 @@ impl Run<'_> {
         };
         self.monitor = Some(session);
         self.reach(end.as_ref())?;
-        // Stale tables are behind, even at the end of the log.
+        // Stale tables lag even at the end of the binlog.
         if self.unexpectedly_stale().is_empty() {
-            self.up_to_date = asked;
+            self.up_to_date = started;
         }
         self.report_lag();
         Ok(())
     }
 
-    /// Without a log, any table may have changed.
+    /// Applies the binlog up to `end`. Without a binlog, any table may have changed, so all become stale.
     pub fn reach(&mut self, end: Option<&Cursor>) -> Result<(), Error> {
         match end {
             Some(end) => self.follow(end),
@@ -97,8 +97,8 @@ impl Run<'_> {
         }
     }
 
-    /// Plans again, and changes the staged definitions to match. Views and stored programs are tried out if they have
-    /// changed, or with `rehearse`.
+    /// Recomputes the plan and updates the staged definitions. Views and stored programs are test-created if they have
+    /// changed or `rehearse` is set.
     pub fn read_definitions(&mut self, rehearse: bool) -> Result<(), Error> {
         self.control.begin(Stage::Definitions, 0, 0);
         let server = self.source()?;
@@ -108,14 +108,14 @@ impl Run<'_> {
 
         let before: BTreeSet<_> = self.plan.tables().map(|(id, table)| (id, &table.create)).collect();
         let changed = plan.tables().map(|(id, table)| (id, &table.create)).filter(|table| !before.contains(table));
-        // Cascades from a schema that is not imported leave no trace in the log.
+        // Foreign key cascades from a schema that is not imported do not appear in the binlog.
         let tables: BTreeSet<_> = plan.tables().map(|(id, _)| id).collect();
         let orphans = plan.tables().filter(|(_, table)| table.parents.iter().any(|parent| !tables.contains(parent)));
         let stale: Vec<_> = changed.map(|(id, _)| id).chain(orphans.map(|(id, _)| id)).collect();
         let objects = |plan: &Plan| plan.schemas.iter().flat_map(|schema| schema.objects.clone()).collect::<Vec<_>>();
         let rehearse = rehearse || objects(&plan) != objects(&self.plan);
 
-        // A recreated table is empty, so the record must show that first.
+        // A recreated table is empty, so mark it stale first.
         let stale = &(&self.stale | &import::connected_tables(&plan, stale)) & &tables;
         self.set_complete(stale.is_empty() && self.job.is_complete)?;
         self.save_stale(stale)?;
@@ -125,7 +125,7 @@ impl Run<'_> {
         (self.staging, self.tables, self.plan) = (Staging::new(&self.job.status.id, &plan), tables, plan);
         self.defer(self.plan.check.deferred.clone())?;
 
-        // The follower's session keeps its settings.
+        // Use a new session, so that the follower's session keeps its settings.
         let mut session = self.target.open()?;
         let created = self.staging.reconcile(&mut session, &self.plan)?;
         self.mark_stale(created)?;
@@ -148,7 +148,7 @@ impl Run<'_> {
         self.set_complete(self.stale.is_empty() && self.job.is_complete)?;
         let report = rows::synchronize(sources, self.target, &pairs, &self.control);
         if let Err(CopyError::Table(table, Fault::IndexesDiffer(_))) = &report {
-            // The log holds the values that a client in another zone has computed, so the table cannot be followed.
+            // The binlog has values that were computed in another time zone, so the table cannot be followed.
             self.mark_stale([table.clone()])?;
             self.set_complete(false)?;
             self.defer([table.clone()])?;
@@ -157,7 +157,7 @@ impl Run<'_> {
         let report = report.map_err(rows::error)?;
         tracing::info!(compared = pairs.len(), written = report.changed.len(), "synchronized tables with the source");
 
-        // The log does not explain these differences. They are repaired now, but may appear again before the pause.
+        // The binlog does not explain these differences. They are repaired now, but may recur before the cutover.
         let is_followed = |id: &&TableId| !self.stale.contains(id) && !self.is_deferred(id);
         let diverged: Vec<_> = report.changed.iter().filter(is_followed).cloned().collect();
         if !diverged.is_empty() {
@@ -176,7 +176,7 @@ impl Run<'_> {
         self.save()
     }
 
-    /// Leaves these tables, and those connected to them, to the pause.
+    /// Defers these tables, and those linked to them by foreign keys, to the cutover's write pause.
     pub fn defer(&mut self, tables: impl IntoIterator<Item = TableId>) -> Result<(), Error> {
         let all = self.job.status.deferred.iter().cloned().chain(tables).filter(|id| self.tables.contains(id));
         self.job.status.deferred = import::connected_tables(&self.plan, all).into_iter().collect();

@@ -1,4 +1,4 @@
-//! Creates the plan's definitions on a scratch server, so that the check reports every one that the cluster would reject.
+//! Creates the planned definitions on a scratch server, so that the check reports all that the cluster would reject.
 
 use std::fs::File;
 use std::path::Path;
@@ -19,7 +19,7 @@ use crate::target::Target;
 const SETTINGS: &str = "character_set_collations character_set_server collation_server default_storage_engine \
     innodb_default_row_format innodb_file_per_table innodb_page_size innodb_strict_mode lower_case_table_names old_mode \
     sql_mode time_zone";
-/// The tables stay empty.
+/// Minimal buffers suffice, because the tables stay empty.
 const SMALL_SERVER_OPTIONS: [&str; 6] = [
     "--aria-pagecache-buffer-size=4M",
     "--innodb-buffer-pool-size=32M",
@@ -28,15 +28,15 @@ const SMALL_SERVER_OPTIONS: [&str; 6] = [
     "--key-buffer-size=1M",
     "--loose-debug-no-sync",
 ];
-/// The system tables, and a reserve for the live server, which may use the same disk.
+/// Disk space for the system tables, plus a reserve for the live server, which may use the same disk.
 const BASE_BYTES: u64 = 320 << 20;
 const TABLE_BYTES: u64 = 128 << 10;
-/// The lock of the state directory would make other commands wait for the rehearsal.
+/// A separate lock, because the state directory's lock would block other commands during the rehearsal.
 const LOCK: &str = "/run/quorate-rehearsal.lock";
 const ROW_TOO_LARGE: u16 = 1118;
 const GENERATED_EXPRESSION: u16 = 1901;
 
-/// A scratch server that cannot be used is only a warning, because the staging tries the definitions again.
+/// An unusable scratch server is only a warning, because staging tests the definitions again.
 pub(crate) fn rehearse_locally(target: &Target, plan: &Plan) -> Vec<Finding> {
     if plan.check.tables + plan.check.objects == 0 {
         return Vec::new();
@@ -49,9 +49,9 @@ pub(crate) fn rehearse_locally(target: &Target, plan: &Plan) -> Vec<Finding> {
 
 fn with_scratch_server(target: &Target, plan: &Plan) -> Result<Vec<Finding>, Error> {
     let directory = Path::new(wire::STATE_DIR);
-    // Concurrent checks take turns, because each removes the previous instance.
-    let turn = File::create(LOCK).map_err(Error::file("cannot create", LOCK))?;
-    turn.lock().map_err(Error::file("cannot lock", LOCK))?;
+    // Serialize concurrent checks, because each removes the previous instance.
+    let lock_file = File::create(LOCK).map_err(Error::file("cannot create", LOCK))?;
+    lock_file.lock().map_err(Error::file("cannot lock", LOCK))?;
     let instance = Instance::claim("rehearsal")?;
     let needed = BASE_BYTES + plan.check.tables as u64 * TABLE_BYTES;
     if disk::usage_of_mount(directory).is_some_and(|disk| disk.free < needed) {
@@ -72,7 +72,7 @@ fn with_scratch_server(target: &Target, plan: &Plan) -> Result<Vec<Finding>, Err
     instance.start(Launch {
         properties: &[
             "Description=Scratch server for the check of an import".to_owned(),
-            // Ends the server if this process is killed.
+            // Stops the server even if this process is killed.
             "RuntimeMaxSec=1h".to_owned(),
             instance.initialization(&options(|name| STORAGE_FORMAT_SETTINGS.contains(&name))),
         ],
@@ -83,7 +83,7 @@ fn with_scratch_server(target: &Target, plan: &Plan) -> Result<Vec<Finding>, Err
     rehearse(&Target { socket: instance.socket(), host: target.host.clone() }, plan)
 }
 
-/// The values of [`SETTINGS`], by their names as options.
+/// The values of [`SETTINGS`], with their command-line option names.
 fn settings(session: &mut Session) -> Result<Vec<(String, String)>, SessionError> {
     let names = SETTINGS.split_whitespace().collect::<Vec<_>>().join("', '");
     let rows: Vec<(String, String)> =
@@ -95,7 +95,7 @@ fn settings(session: &mut Session) -> Result<Vec<(String, String)>, SessionError
     Ok(rows.into_iter().filter_map(option).collect())
 }
 
-/// A scratch server has no time zone tables, so its own zone replaces such a one.
+/// A scratch server has no time zone tables, so it uses its default zone in place of a named one.
 fn is_named_zone(zone: &str) -> bool {
     zone != "SYSTEM" && !zone.starts_with(['+', '-'])
 }
@@ -114,7 +114,7 @@ pub fn rehearse(scratch: &Target, plan: &Plan) -> Result<Vec<Finding>, Error> {
 }
 
 fn findings(plan: &Plan, rejections: Vec<Rejection>) -> Vec<Finding> {
-    // An object that depends on a rejected one is not a second fault.
+    // Do not report objects that fail only because they depend on a rejected one.
     let has_root_cause = rejections.iter().any(|it| matches!(it.cause, Cause::Invalid { .. } | Cause::Explained(_)));
     let finding = |Rejection { kind, name, cause }| {
         let rejected = |error: String, remedy: Note| {
@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_fault_is_reported_once() {
+    fn only_root_cause_rejections_are_reported() {
         let rejection = |name: &str, cause| Rejection { kind: "VIEW", name: name.to_owned(), cause };
         let invalid = |name| rejection(name, Cause::Invalid { code: Some(code::SYNTAX), error: String::new() });
         let dangling = || rejection("shop.v", Cause::Dangling(String::new()));

@@ -1,4 +1,4 @@
-//! Answers the CLI's requests. The work itself is left to the worker.
+//! Handles the CLI's import requests. The worker runs the import itself.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -26,7 +26,7 @@ pub fn handle_request(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -
     Ok(ImportReply::Checked(Box::new(check)))
 }
 
-/// For any server. Its check omits the rehearsal, which needs a database host.
+/// Like [`handle_request`], for any target server. The check omits the rehearsal, which needs a database host.
 pub fn handle_request_for(
     target: &Target,
     request: ImportRequest,

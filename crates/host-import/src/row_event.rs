@@ -1,4 +1,4 @@
-//! Wraps the source's row events in `BINLOG` statements. The target decodes the rows; only the address changes here.
+//! Wraps the source's row events in `BINLOG` statements. Only the schema name changes; the target decodes the rows.
 
 use std::io;
 use std::ops::Range;
@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use mysql::binlog::events::{BinlogEventHeader, Event, UpdateRowsEventV1};
 use mysql::binlog::{BinlogVersion, EventType};
 
-/// In the header of every event.
+/// The byte range of the size field in an event header.
 const SIZE: Range<usize> = 9..13;
 /// Table map and row events begin with the table's ID in six bytes and two bytes of flags.
 const FLAGS: usize = 6;
@@ -30,7 +30,7 @@ pub(crate) fn is_partial_mariadb_update(rows: &Event) -> io::Result<bool> {
     Ok(!update.columns_after_image().all())
 }
 
-/// Tells the target the format of the following events.
+/// The `BINLOG` statement with the format description, which must precede the row events.
 pub(crate) fn format_statement(description: &Event) -> io::Result<String> {
     Ok(statement(&bytes(description)?))
 }
@@ -43,7 +43,7 @@ pub(crate) fn redirect(map: &Event, schema: &str) -> io::Result<Vec<u8>> {
     with_data(map, &[&data[..SCHEMA_LENGTH], &[length], schema.as_bytes(), rest].concat())
 }
 
-/// Applies one row event as a statement of its own, because the source's statement may also change tables that are skipped.
+/// Wraps one row event in its own statement, because the source's statement may also change skipped tables.
 pub(crate) fn rows_statement(map: &[u8], rows: &Event) -> io::Result<String> {
     let mut data = rows.data().to_vec();
     *data.get_mut(FLAGS).ok_or_else(damaged)? |= END_OF_STATEMENT;
@@ -51,7 +51,7 @@ pub(crate) fn rows_statement(map: &[u8], rows: &Event) -> io::Result<String> {
 }
 
 fn with_data(event: &Event, data: &[u8]) -> io::Result<Vec<u8>> {
-    // The library calculates the checksum anew, so this verifies the received one.
+    // The library recalculates the checksum, so comparing it verifies the received event.
     let mut bytes = bytes(event)?;
     let checksum = event.checksum();
     if checksum.is_some_and(|checksum| !bytes.ends_with(&checksum)) {

@@ -1,4 +1,4 @@
-//! The server that is imported: sessions, binary log positions and consistent snapshots.
+//! The source server of an import: sessions, binlog positions and consistent snapshots.
 
 mod channels;
 mod lock;
@@ -20,7 +20,7 @@ use crate::target::PACKET;
 
 pub(crate) const UNREACHABLE: &str = "import-job-source-unreachable";
 pub(crate) const BUSY: &str = "import-job-source-busy";
-/// A table without a primary key is compared in one query. TCP keepalive notices a lost host earlier.
+/// Long, because a table without a primary key is compared in one query. TCP keepalive detects a lost host earlier.
 const LONG_IO_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 const SHORT_IO_TIMEOUT: Duration = Duration::from_secs(20);
 const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = '', time_zone = '+00:00', autocommit = 1, \
@@ -40,7 +40,7 @@ pub(crate) fn open(server: &ExternalServer) -> Result<Session, Error> {
     open_within(server, LONG_IO_TIMEOUT)
 }
 
-/// A session that gives up soon on an unresponsive server.
+/// A session with a short I/O timeout.
 pub(crate) fn open_short(server: &ExternalServer) -> Result<Session, Error> {
     open_within(server, SHORT_IO_TIMEOUT)
 }
@@ -85,7 +85,7 @@ pub(crate) fn error(cause: impl Into<SessionError>) -> Error {
     })
 }
 
-/// Tells servers apart, in case the address is a virtual IP that moves between them.
+/// Identifies the server, in case the address is a virtual IP that moves.
 pub(crate) fn identity(session: &mut Session) -> Result<String, Error> {
     Ok(session.first("SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id)").map_err(error)?.unwrap_or_default())
 }
@@ -97,7 +97,7 @@ pub(crate) fn cursor(session: &mut Session) -> Result<Option<Cursor>, Error> {
 }
 
 fn position(session: &mut Session) -> Result<Option<Position>, Error> {
-    // MySQL 8.4 knows only the second form.
+    // MySQL 8.4 supports only the second statement.
     let rows = session.named("SHOW MASTER STATUS").or_else(|first| match first {
         SessionError::Refused(why) if why.code == code::SYNTAX => session.named("SHOW BINARY LOG STATUS"),
         first => Err(first),

@@ -1,4 +1,4 @@
-//! Decides which staged tables a statement in the source's binary log makes stale. Statements are never run on the target.
+//! Decides which staged tables a binlog statement makes stale. Statements are never run on the target.
 
 use std::collections::BTreeSet;
 
@@ -17,14 +17,14 @@ pub(crate) enum Effect {
 
 const HARMLESS: [&str; 7] = ["BEGIN", "SAVEPOINT", "RELEASE", "GRANT", "REVOKE", "FLUSH", "ANALYZE"];
 const DEFINITIONS: [&str; 7] = ["CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "OPTIMIZE", "REPAIR"];
-/// A longer statement is no heartbeat.
+/// A longer statement is not treated as a heartbeat.
 const MAX_TOKENS: usize = 500;
 /// The words that may precede a parenthesis in a heartbeat. Any other one could be a stored function.
 const BUILT_IN: [&str; 10] =
     ["VALUES", "VALUE", "WHERE", "AND", "OR", "IN", "NOW", "CURRENT_TIMESTAMP", "UTC_TIMESTAMP", "UNIX_TIMESTAMP"];
 
 pub(crate) fn effect(statement: &[u8], default_schema: &str, plan: &Plan) -> Effect {
-    // In another character set, names cannot be matched.
+    // Names cannot be matched in a statement that is not UTF-8.
     let Ok(statement) = str::from_utf8(statement) else { return Effect::AllTables };
     let mut code = lexer::tokens(statement).filter(Token::is_code);
     let Some(first) = code.next() else { return Effect::None };
@@ -93,7 +93,7 @@ mod tests {
     const HEARTBEAT: &str = "INSERT INTO mysql.rds_heartbeat2(id, value) values (1,1624790516970) ON DUPLICATE KEY UPDATE value = 1624790516970";
 
     #[test]
-    fn a_statement_makes_every_table_stale_that_it_may_have_changed() {
+    fn statement_marks_every_table_it_may_change_as_stale() {
         let table = |name: &str| PlannedTable { name: name.to_owned(), ..PlannedTable::default() };
         let tables = vec![table("orders"), table("用户")];
         let schema = PlannedSchema { name: "shop".to_owned(), tables, ..PlannedSchema::default() };

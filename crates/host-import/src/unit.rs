@@ -22,9 +22,9 @@ pub(crate) struct Assignment {
     pub source: Option<ExternalServer>,
 }
 
-/// Runs the worker now and after every boot. One that runs with the same assignment and binary is not disturbed.
+/// Starts and enables the worker. A running worker with the same assignment and binary is not restarted.
 pub(crate) fn start(assignment: &Assignment) -> Result<(), Error> {
-    // The binary that other units run is updated only by `apply`, and may not understand this build's record.
+    // Use the running binary: only `apply` updates the installed one, which may not understand this build's record.
     let text = render(&program::running()?);
     let is_current = load().is_ok_and(|stored| stored.as_ref() == Some(assignment))
         && std::fs::read_to_string(path()).is_ok_and(|installed| installed == text);
@@ -32,7 +32,7 @@ pub(crate) fn start(assignment: &Assignment) -> Result<(), Error> {
     if is_current && state.enabled && state.active == "active" {
         return Ok(());
     }
-    // First, so that an interruption cannot leave an old worker running with files that look current.
+    // Stop first, so that an interruption cannot leave an old worker running with files that look current.
     stop()?;
     Store::new(STATE_DIR).write(ASSIGNMENT, assignment)?;
     store::replace(&path(), text.as_bytes(), 0o644)?;
@@ -75,8 +75,8 @@ fn path() -> PathBuf {
     Path::new(unit::DIRECTORY).join(IMPORT_UNIT)
 }
 
-fn render(program: &Path) -> String {
+fn render(binary: &Path) -> String {
     include_str!("quorate-import.service")
         .replace("@STATE_DIR@", STATE_DIR)
-        .replace("@PROGRAM@", &program.to_string_lossy())
+        .replace("@PROGRAM@", &binary.to_string_lossy())
 }

@@ -1,4 +1,4 @@
-//! The daemon that runs on every database host during an import. Only the one on the writer works.
+//! The daemon that runs on every database host during an import. Only the one on the writer is active.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,11 +25,12 @@ use crate::{publish, unit};
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const STANDBY_POLL_INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_PAUSE: Duration = Duration::from_secs(2);
-/// Errors in a row, other than outages and long queries on the source, after which the worker waits for the operator.
+/// Consecutive errors after which the worker waits for the operator. An unreachable or busy source does not count.
 const MAX_FAILURES: u32 = 3;
-/// Each refresh reads whole tables, and may lock the source for a moment.
+/// Limits refreshes, because each reads whole tables and may briefly lock the source.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(60);
-/// The local server has failed or changed its role. The next worker continues in the same phase.
+/// Errors after which the worker gives up the lease: an interruption, or a failure or role change of the local server.
+/// The next lease continues in the same phase.
 const HANDOVERS: [&str; 4] = [INTERRUPTED, NOT_WRITER, "database-silent", "galera-not-primary"];
 
 pub fn run() -> Result<(), Error> {
@@ -46,7 +47,7 @@ pub fn serve(target: &Target, id: &str, source: Option<&ExternalServer>) {
         let error = match work_if_lease_available(target, id, source, &mut observer) {
             Ok(true) => return,
             Ok(false) => None,
-            // An order is waiting.
+            // A new command is pending.
             Err(error) if error.note().code == INTERRUPTED => continue,
             Err(error) => Some(error.to_string()),
         };
@@ -58,7 +59,7 @@ pub fn serve(target: &Target, id: &str, source: Option<&ExternalServer>) {
     }
 }
 
-/// Works if this host can get the lease. Returns whether the import has ended.
+/// Runs the import if this host can take the lease. Returns whether the import has ended.
 fn work_if_lease_available(
     target: &Target,
     id: &str,
@@ -82,13 +83,13 @@ fn work_if_lease_available(
     Run::load(target, source, &lease)?.drive().map(|()| true)
 }
 
-/// The work under one lease.
+/// The worker's state while it holds one lease.
 pub(crate) struct Run<'w> {
     pub target: &'w Target,
     source: Option<&'w ExternalServer>,
     pub token: u64,
     pub control: Arc<Control>,
-    /// For the record and the row events.
+    /// Writes the record and applies row events.
     pub session: Session,
     pub job: Job,
     pub plan: Plan,
@@ -97,11 +98,11 @@ pub(crate) struct Run<'w> {
     pub cursor: Option<Cursor>,
     pub stale: BTreeSet<TableId>,
     pub follower: Option<Follower>,
-    /// Queries the source for the end of its log.
+    /// Queries the source for the end of its binlog.
     pub monitor: Option<Session>,
-    /// Tables that the log has changed since their last comparison.
+    /// Tables that binlog events have changed since their last comparison.
     pub unverified: BTreeSet<TableId>,
-    /// Tables that differed although they were followed.
+    /// Tables that differed from the source although their binlog events were applied.
     pub suspect: BTreeSet<TableId>,
     /// Tables for which the target has rejected an event. A second rejection defers them.
     pub rejected: BTreeSet<TableId>,
@@ -186,7 +187,7 @@ impl<'w> Run<'w> {
         if is_due || !self.job.is_complete {
             self.refresh(false)?;
         }
-        // The reason for a failed cutover stays until the next order.
+        // Keep the error of a failed cutover until the next command.
         if !self.job.is_called_off && self.job.status.error.take().is_some() {
             self.save()?;
         }
@@ -194,7 +195,7 @@ impl<'w> Run<'w> {
         Ok(())
     }
 
-    /// Records an error. If that fails too, the next lease starts from the record.
+    /// Records an error. If that fails too, the next lease resumes from the stored record.
     fn fail(&mut self, error: &Error, is_final: bool) -> Result<(), Error> {
         tracing::warn!(%error, "a step of the import failed");
         self.reload()?;
@@ -210,14 +211,14 @@ impl<'w> Run<'w> {
         self.job.status.has_failed = !is_committed && phase != Phase::Aborting && (is_final || is_stuck);
         self.job.status.error = Some(error.note());
         self.save()?;
-        // The source's clients are waiting.
+        // Do not pause after a cancelled cutover: the source's clients are still blocked.
         if phase == self.job.status.phase {
             sleep(RETRY_PAUSE);
         }
         Ok(())
     }
 
-    /// Rolls back an open transaction, and learns from the record which writes of a failed step took effect.
+    /// Rolls back an open transaction, and reloads the record to see which writes of a failed step took effect.
     pub fn reload(&mut self) -> Result<(), Error> {
         (self.follower, self.monitor) = (None, None);
         self.session = self.target.open()?;

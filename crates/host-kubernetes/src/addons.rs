@@ -32,23 +32,23 @@ fn bind_admins(api: &Api) -> Result<(), Note> {
 }
 
 /// Runs a command against the API endpoint, with retries because the endpoint may be failing over.
-fn run(program: &str, words: &[&str]) -> Result<(), Error> {
-    let words = [words, &["--kubeconfig", credentials::ADMIN]].concat();
-    retry_until(TIMEOUT / 4, || command::succeed(program, &words, TIMEOUT).map(drop).map_err(|error| error.note()))
+fn run(program: &str, args: &[&str]) -> Result<(), Error> {
+    let args = [args, &["--kubeconfig", credentials::ADMIN]].concat();
+    retry_until(TIMEOUT / 4, || command::succeed(program, &args, TIMEOUT).map(drop).map_err(|error| error.note()))
 }
 
-/// kubeadm fails on a CoreDNS that it does not know: one that the operator has upgraded, or from a snapshot of a later
-/// release. That CoreDNS works, and the failure would block every later run.
+/// kubeadm fails on a CoreDNS version that it does not know, such as one that the operator upgraded or that a newer
+/// snapshot restored. That CoreDNS works, and the failure would block every later run.
 fn is_newer_coredns(failure: &Note) -> bool {
     let text = failure.to_string();
     text.contains("start version '") || text.contains("cannot migrate up to '")
 }
 
-fn install_network_plugin(version: &str, from: &str) -> Result<(), Error> {
+fn install_network_plugin(version: &str, url: &str) -> Result<(), Error> {
     let (mut text, file) = (Vec::new(), state_file("network.yaml"));
-    download::open(from)
+    download::open(url)
         .and_then(|it| it.take(MAX_MANIFEST_BYTES).read_to_end(&mut text))
-        .map_err(download::fetch_error(from))?;
+        .map_err(download::fetch_error(url))?;
     write_if_changed(&file, &text, 0o600)?;
     let kubectl = release::version_dir(version).join("kubectl");
     run(
@@ -66,33 +66,33 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
     if before.as_ref() == Some(&record) {
         return apply_roles().map(|()| spread_dns(&api, ready));
     }
-    // An older kubeadm would downgrade the add-ons.
-    let has_all =
-        |master: &ControlPlaneNode| addons.kubeadm.lines().all(|line| master.kubeadm.lines().any(|it| it == line));
-    let master = ControlPlaneRecord::load().map(|written| written.master).filter(has_all);
-    let master = master.ok_or_else(|| Error::Noted(Note::new("kubernetes-master-first")))?;
+    // Require that this node already has the new configuration: an older kubeadm would downgrade the add-ons.
+    let contains_addon_config =
+        |node: &ControlPlaneNode| addons.kubeadm.lines().all(|line| node.kubeadm.lines().any(|it| it == line));
+    let node = ControlPlaneRecord::load().map(|written| written.master).filter(contains_addon_config);
+    let node = node.ok_or_else(|| Error::Noted(Note::new("kubernetes-master-first")))?;
     let file = state_file("kubeadm.yaml");
-    write_if_changed(&file, master.kubeadm.as_bytes(), 0o644)?;
-    let phase = |words: &[&str]| {
+    write_if_changed(&file, node.kubeadm.as_bytes(), 0o644)?;
+    let phase = |args: &[&str]| {
         run(
-            &release::kubeadm(&master.version),
-            &[&["init", "phase"], words, &["--config", &file.to_string_lossy()]].concat(),
+            &release::kubeadm(&node.version),
+            &[&["init", "phase"], args, &["--config", &file.to_string_lossy()]].concat(),
         )
     };
     retry_until(TIMEOUT, || bind_admins(&api))?;
     phase(&["addon", "kube-proxy"])?;
     retry_until(TIMEOUT, || restart_proxies(&api, before.as_deref(), addons))?;
     apply_roles()?;
-    let pods = || {
-        if let Some(from) = &addons.manifest {
-            install_network_plugin(&master.version, from)?;
+    let install_pod_addons = || {
+        if let Some(url) = &addons.manifest {
+            install_network_plugin(&node.version, url)?;
         }
         if ready {
             retry_until(TIMEOUT, || {
                 nodes.keys().try_for_each(|name| require_ready(&api, name, api.get(&node_path(name))?.as_ref()))
             })?;
         }
-        // kubeadm replaces the Service.
+        // kubeadm replaces the Service, so save this field.
         let distribution =
             retry_until(TIMEOUT, || api.get(DNS))?.unwrap_or_default()["spec"]["trafficDistribution"].clone();
         match phase(&["addon", "coredns"]) {
@@ -108,15 +108,15 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
     };
     std::thread::scope(|scope| {
         // No pod needs these phases. The token phase also allows kubelets to renew their certificates.
-        let rest = scope.spawn(|| {
+        let other_phases = scope.spawn(|| {
             phase(&["upload-config", "all"]).and_then(|()| phase(&["bootstrap-token", "--skip-token-print"]))
         });
-        pods().and(rest.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+        install_pod_addons().and(other_phases.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     })?;
     retry_until(TIMEOUT, || api.write_config_map(ADDONS_RECORD, &record))
 }
 
-/// kube-proxy reads the endpoint from its ConfigMap only when it starts. `before` is the record of the previous add-ons.
+/// kube-proxy reads the endpoint from its ConfigMap only at startup. `before` is the previous add-on record.
 fn restart_proxies(api: &Api, before: Option<&str>, addons: &Addons) -> Result<(), Note> {
     let endpoint = |addons: &Addons| {
         addons.kubeadm.lines().find(|line| line.starts_with("controlPlaneEndpoint:")).map(str::to_owned)

@@ -15,7 +15,7 @@ use wire::kubernetes::{KUBELET_IDENTITY, PKI};
 
 use super::credentials;
 
-/// For one request of a step.
+/// Timeout of one API request in a step.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
 fn authority() -> Vec<u8> {
@@ -27,13 +27,13 @@ fn kubelet_identity() -> Vec<u8> {
 }
 
 /// An anonymous client, which may check readiness.
-pub(super) fn anonymous(address: SocketAddr, limit: Duration) -> Api {
-    Api::anonymous(address, &authority(), limit)
+pub(super) fn anonymous(address: SocketAddr, timeout: Duration) -> Api {
+    Api::anonymous(address, &authority(), timeout)
 }
 
 /// A cluster administrator's client. Works only on a control plane node.
-pub(super) fn admin(address: SocketAddr, limit: Duration) -> Result<Api, Note> {
-    Api::new(address, &authority(), credentials::admin().expose().as_bytes(), limit)
+pub(super) fn admin(address: SocketAddr, timeout: Duration) -> Result<Api, Note> {
+    Api::new(address, &authority(), credentials::admin().expose().as_bytes(), timeout)
 }
 
 /// An administrator's client for any API server that is ready.
@@ -41,12 +41,12 @@ pub fn admin_client() -> Result<Api, Note> {
     admin(BALANCER, REQUEST_TIMEOUT)
 }
 
-/// With the rights of this node's kubelet, which cover the node and its pods.
-pub(super) fn node(limit: Option<Duration>) -> Result<Api, Note> {
-    Api::new(BALANCER, &authority(), &kubelet_identity(), limit.unwrap_or(REQUEST_TIMEOUT))
+/// A client with the credentials of this node's kubelet, which cover the node and its pods.
+pub(super) fn node(timeout: Option<Duration>) -> Result<Api, Note> {
+    Api::new(BALANCER, &authority(), &kubelet_identity(), timeout.unwrap_or(REQUEST_TIMEOUT))
 }
 
-/// Like [`node`], but connects to `endpoint`, which may be a DNS name.
+/// Like [`node_client`], but connects to `endpoint`, which may be a DNS name.
 pub(super) fn node_at(endpoint: &str) -> Result<Api, Note> {
     Api::by_name(endpoint, &authority(), &kubelet_identity(), REQUEST_TIMEOUT)
 }
@@ -60,7 +60,6 @@ pub(super) fn kubelet_version(node: &Value) -> Option<&str> {
     node["status"]["nodeInfo"]["kubeletVersion"].as_str().filter(|version| !version.is_empty())
 }
 
-/// The `Ready` condition of a node or pod.
 pub(super) fn readiness(object: &Value) -> Option<&Value> {
     items(&object["status"]["conditions"]).find(|it| it["type"] == "Ready")
 }
@@ -78,18 +77,15 @@ pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
 
-/// Namespace and name.
 pub(super) fn name(object: &Value) -> [&str; 2] {
     ["namespace", "name"].map(|key| object["metadata"][key].as_str().unwrap_or_default())
 }
 
-/// A file in a Secret.
 pub(super) fn file(secret: &Value, name: &str) -> String {
     let bytes = STANDARD.decode(secret["data"][name].as_str().unwrap_or_default()).unwrap_or_default();
     String::from_utf8(bytes).unwrap_or_default()
 }
 
-/// Fails with the reason if the node is not ready.
 pub(super) fn is_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
     let Some(node) = node else { return Err(Note::new("kubernetes-unregistered").with("node", name)) };
     let ready = readiness(node);

@@ -1,8 +1,8 @@
 //! Resets the pods' connections to an API server whose host is unreachable.
 //!
 //! Pods reach the API through the `kubernetes` Service, and the kernel pins each connection to one server. If that host
-//! fails, nothing answers, and Kubernetes' clients wait 45 s for their HTTP/2 health check. Without the conntrack entry,
-//! their next packet goes to another server, which resets the connection.
+//! fails, Kubernetes' clients wait 45 s for their HTTP/2 health check. Without the conntrack entry, their next packet
+//! goes to another server, which resets the connection.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -14,10 +14,10 @@ use net::{Handshake, handshakes};
 pub(crate) const INTERVAL: Duration = Duration::from_millis(500);
 /// Shorter than the kernel's first retransmission.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_millis(700);
-/// So many further attempts must all fail, because a lossy link is no reason to reset connections.
+/// Additional attempts that must all fail, so that a lossy link does not cause a reset.
 const CONFIRMATIONS: usize = 6;
-/// New connections can reach the lost server until the Service drops it, which takes about half this time. Afterwards,
-/// scanning the conntrack table would only cost CPU time.
+/// How long resets are repeated. New connections can reach the lost server until the Service drops it, which takes
+/// about half this time.
 const RESET_PERIOD: Duration = Duration::from_secs(60);
 
 #[derive(Default)]
@@ -34,7 +34,7 @@ impl ApiConnections {
         self.due(&unreachable, now).into_iter().try_for_each(reset)
     }
 
-    /// Records a round, and returns the servers whose connections must be reset.
+    /// Records the unreachable servers, and returns those whose connections must be reset.
     fn due(&mut self, unreachable: &[SocketAddr], now: Instant) -> Vec<SocketAddr> {
         self.unreachable_since.retain(|server, _| unreachable.contains(server));
         for server in unreachable {
@@ -48,7 +48,7 @@ impl ApiConnections {
     }
 }
 
-/// The servers that answer none of these attempts. A host that refuses them resets its old connections itself.
+/// The servers for which all attempts time out. A host that refuses connections resets its old ones itself.
 fn unanswered(servers: &[SocketAddr], attempts: usize) -> Vec<SocketAddr> {
     let targets: Vec<_> = servers.iter().flat_map(|server| vec![*server; attempts]).collect();
     let results = handshakes(&targets, HANDSHAKE_TIMEOUT).unwrap_or_default();

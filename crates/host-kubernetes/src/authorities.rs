@@ -44,8 +44,8 @@ pub(super) fn current(leaf: &str, stem: &str) -> Option<OffsetDateTime> {
 
 fn certificates(text: &str) -> BTreeSet<String> {
     pki::split_certificates(text)
-        .map(|one| one.split_whitespace().collect::<String>())
-        .filter(|one| !one.is_empty())
+        .map(|certificate| certificate.split_whitespace().collect::<String>())
+        .filter(|certificate| !certificate.is_empty())
         .collect()
 }
 
@@ -59,10 +59,10 @@ pub(super) fn stamp() -> String {
 /// Whether the ConfigMap still lists a retired CA. API servers add CAs to it, but remove only expired ones.
 pub(super) fn are_retired_published(api: &Api) -> Result<bool, Note> {
     let map = api.get(&format!("{SYSTEM_CONFIG_MAPS}/{PUBLISHED}"))?.unwrap_or_default();
-    let more = |(key, stem): (&str, &str)| {
+    let has_retired_ca = |(key, stem): (&str, &str)| {
         !certificates(map["data"][key].as_str().unwrap_or_default()).is_subset(&certificates(&trusted(stem)))
     };
-    Ok(KEYS.into_iter().any(more))
+    Ok(KEYS.into_iter().any(has_retired_ca))
 }
 
 /// Must run after all API servers have restarted, or one of them would publish the retired CAs again.

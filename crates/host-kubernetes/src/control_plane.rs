@@ -26,7 +26,7 @@ use super::{
 /// Symlinks that make kubectl work for root. Existing files are not replaced.
 pub(super) const KUBECTL: &str = "/usr/local/bin/kubectl";
 pub(super) const ROOT_KUBECONFIG: &str = "/root/.kube/config";
-/// `apply` renews certificates with a third of their year left, as it does the cluster's own.
+/// `apply` renews these one-year certificates with a third of their validity left, like Quorate's own.
 const RENEW_BEFORE: time::Duration = time::Duration::days(120);
 /// System CA directories. kubeadm mounts those that exist into the pods.
 const CA_DIRECTORIES: [&str; 5] = [
@@ -46,17 +46,17 @@ const KUBELET_RESYNC_TIME: Duration = Duration::from_secs(6);
 #[derive(Serialize, Deserialize)]
 pub(super) struct ControlPlaneRecord {
     pub master: ControlPlaneNode,
-    /// By pod, as kubeadm rendered them.
+    /// The manifests by pod name, as kubeadm rendered them.
     manifests: BTreeMap<String, String>,
-    /// The revision that was seen to run.
+    /// The revision whose pods were confirmed to be running.
     running: Option<String>,
-    /// [`credentials::roots`] at the start. The removal of a root needs no restart.
+    /// [`credentials::etcd_ca_fingerprints`] when the pods started. Removing a CA needs no restart.
     #[serde(default)]
     roots: BTreeSet<String>,
-    /// [`authorities::stamp`] at the start.
+    /// [`authorities::fingerprint`] when the pods started.
     #[serde(default)]
     authorities: Option<String>,
-    /// The names of the encryption keys at the start, and of the one that encrypts.
+    /// The names of the encryption keys when the pods started.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     keys: BTreeSet<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -64,7 +64,7 @@ pub(super) struct ControlPlaneRecord {
     /// Unlike `running`, this stays set during a restart.
     #[serde(default)]
     has_run: bool,
-    /// The working configuration that this one replaces. It is part of the record, so a rollback survives an interruption.
+    /// The previous working configuration. It is stored in the record, so that a rollback survives an interruption.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     fallback: Option<Box<ControlPlaneRecord>>,
 }
@@ -81,8 +81,8 @@ fn with_revision_label(manifest: &str, revision: &str) -> String {
     manifest.replacen("\n  labels:\n", &format!("\n  labels:\n    {REVISION}: {revision}\n"), 1)
 }
 
-fn is_renewal_due(master: &ControlPlaneNode, now: OffsetDateTime) -> bool {
-    credentials::remaining_validity(master, now) < RENEW_BEFORE || !credentials::are_current(master)
+fn is_renewal_due(node: &ControlPlaneNode, now: OffsetDateTime) -> bool {
+    credentials::remaining_validity(node, now) < RENEW_BEFORE || !credentials::are_current(node)
 }
 
 impl ControlPlaneRecord {
@@ -111,18 +111,22 @@ impl ControlPlaneRecord {
 
     pub fn is_converged(&self) -> bool {
         let revision = self.revision();
-        let there = |(pod, text): (&String, &String)| {
-            fs::read_to_string(manifest(pod)).is_ok_and(|has| has == with_revision_label(text, &revision))
+        let is_installed = |(pod, text): (&String, &String)| {
+            fs::read_to_string(manifest(pod)).is_ok_and(|content| content == with_revision_label(text, &revision))
         };
         self.runs()
             && self.has_current_trust()
-            && self.manifests.iter().all(there)
-            && self.master.files.iter().all(|(path, text)| fs::read_to_string(path).is_ok_and(|has| has == *text))
+            && self.manifests.iter().all(is_installed)
+            && self
+                .master
+                .files
+                .iter()
+                .all(|(path, text)| fs::read_to_string(path).is_ok_and(|content| content == *text))
             && (!self.encrypts() || encryption::is_configured(self.write_key.as_deref()))
             && !is_renewal_due(&self.master, OffsetDateTime::now_utc())
     }
 
-    /// Manifests from before encryption was introduced ignore the keys.
+    /// Whether the configuration enables encryption. Older ones ignore the keys.
     fn encrypts(&self) -> bool {
         self.master.kubeadm.contains(wire::encryption::FLAG)
     }
@@ -132,7 +136,7 @@ impl ControlPlaneRecord {
         EncryptionFacts { current: encryption::current_key(), writes: self.write_key.clone(), reads }
     }
 
-    /// Whether this configuration has replaced a working one, and has not been seen to run yet.
+    /// Whether this configuration has replaced a working one, and is not yet confirmed to run.
     pub fn is_on_trial(&self) -> bool {
         self.fallback.is_some()
     }
@@ -173,7 +177,7 @@ impl ControlPlaneRecord {
         Ok(revision)
     }
 
-    /// Installs the manifests, and waits until the pods run. A configuration on trial that fails is rolled back.
+    /// Installs the manifests, and waits until the pods run. Rolls back an unconfirmed configuration that fails.
     pub fn start(mut self) -> Result<(), Error> {
         let started = self.install_manifests().and_then(|revision| {
             rollout::await_pods(&revision, self.master.address, self.is_on_trial()).map(|()| revision)
@@ -211,12 +215,12 @@ pub(super) fn lock_control_plane() -> Result<File, Error> {
     File::open(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))
 }
 
-/// Runs `kubeadm config validate`. A release that the run has yet to install is checked by the step that uses it.
-pub fn validate_configuration(master: &ControlPlaneNode) -> Result<(), Error> {
-    let program = release::kubeadm(&master.version);
-    let words = [program.as_str(), "config", "validate", "--config", "/dev/stdin"].map(str::to_owned);
-    // Without a kubeadm that runs, the step fails when it renders the manifests.
-    let output = command::run_argv(&words, Some(&Secret::new(master.kubeadm.clone())), command::DEFAULT_TIMEOUT);
+/// Runs `kubeadm config validate`. If that release is not installed yet, the step that uses it validates it later.
+pub fn validate_configuration(node: &ControlPlaneNode) -> Result<(), Error> {
+    let kubeadm = release::kubeadm(&node.version);
+    let argv = [kubeadm.as_str(), "config", "validate", "--config", "/dev/stdin"].map(str::to_owned);
+    // If kubeadm cannot run, the step fails later, when it renders the manifests.
+    let output = command::run_argv(&argv, Some(&Secret::new(node.kubeadm.clone())), command::DEFAULT_TIMEOUT);
     let Some(output) = output.ok().filter(|output| !output.success) else { return Ok(()) };
     let errors = output.stderr.lines().filter(|line| !line.starts_with("To see the stack trace"));
     let reason: Vec<_> = errors.map(net::sanitize_line).collect();
@@ -225,86 +229,86 @@ pub fn validate_configuration(master: &ControlPlaneNode) -> Result<(), Error> {
 }
 
 /// Renders the manifests under a separate root, or kubeadm would write into the directory that the kubelet watches.
-fn render_manifests(master: &ControlPlaneNode) -> Result<BTreeMap<String, String>, Error> {
+fn render_manifests(node: &ControlPlaneNode) -> Result<BTreeMap<String, String>, Error> {
     let root = state_file("kubeadm");
-    let inside = |path: &Path| root.join(path.strip_prefix("/").unwrap_or(path));
+    let under_root = |path: &Path| root.join(path.strip_prefix("/").unwrap_or(path));
     let _ = fs::remove_dir_all(&root);
     for path in CA_DIRECTORIES.map(Path::new).into_iter().filter(|path| path.exists()) {
-        directory(&inside(path))?;
+        directory(&under_root(path))?;
     }
-    write_if_changed(&root.join("kubeadm.yaml"), master.kubeadm.as_bytes(), 0o644)?;
-    let words =
+    write_if_changed(&root.join("kubeadm.yaml"), node.kubeadm.as_bytes(), 0o644)?;
+    let args =
         ["init", "phase", "control-plane", "all", "--config", "/kubeadm.yaml", "--rootfs", &root.to_string_lossy()];
-    command::succeed(&release::kubeadm(&master.version), &words, command::DEFAULT_TIMEOUT)?;
-    let made = |pod: &str| {
-        let path = inside(&manifest(pod));
+    command::succeed(&release::kubeadm(&node.version), &args, command::DEFAULT_TIMEOUT)?;
+    let read_manifest = |pod: &str| {
+        let path = under_root(&manifest(pod));
         Ok((pod.to_owned(), fs::read_to_string(&path).map_err(Error::file("cannot read", path))?))
     };
-    PODS.into_iter().map(made).collect()
+    PODS.into_iter().map(read_manifest).collect()
 }
 
 /// Prepares manifests and certificates without starting the pods.
-fn prepare(master: &ControlPlaneNode, write_key: &WriteKey) -> Result<ControlPlaneRecord, Error> {
-    static_pod::check_mounts(&master.mounts).map_err(Error::Noted)?;
+fn prepare(node: &ControlPlaneNode, write_key: &WriteKey) -> Result<ControlPlaneRecord, Error> {
+    static_pod::check_mounts(&node.mounts).map_err(Error::Noted)?;
     let (write_key, before) = (encryption::resolve(write_key)?, ControlPlaneRecord::load());
-    let (manifests, now) = (render_manifests(master)?, OffsetDateTime::now_utc());
-    if before.as_ref().is_none_or(|before| before.master != *master) || is_renewal_due(master, now) {
-        credentials::renew(master, now)?;
+    let (manifests, now) = (render_manifests(node)?, OffsetDateTime::now_utc());
+    if before.as_ref().is_none_or(|before| before.master != *node) || is_renewal_due(node, now) {
+        credentials::renew(node, now)?;
     }
-    for (path, to) in
+    for (path, target) in
         [(KUBECTL, release::version_dir(CURRENT).join("kubectl")), (ROOT_KUBECONFIG, credentials::ADMIN.into())]
     {
         let _ = Path::new(path).parent().map(fs::create_dir_all);
-        let _ = std::os::unix::fs::symlink(to, path);
+        let _ = std::os::unix::fs::symlink(target, path);
     }
     let working = before.and_then(ControlPlaneRecord::last_working);
     Ok(ControlPlaneRecord {
-        master: master.clone(),
+        master: node.clone(),
         manifests,
         running: None,
         roots: BTreeSet::new(),
         authorities: None,
         keys: BTreeSet::new(),
         write_key,
-        has_run: working.as_ref().is_some_and(|working| working.master == *master),
-        fallback: working.filter(|working| working.master != *master),
+        has_run: working.as_ref().is_some_and(|working| working.master == *node),
+        fallback: working.filter(|working| working.master != *node),
     })
 }
 
-/// Replaces the configuration of a stopped control plane. The former one is no fallback: its address is gone.
-pub(super) fn replace_stopped(master: &ControlPlaneNode) -> Result<(), Error> {
+/// Replaces the configuration of a stopped control plane. There is no fallback, because the old address is gone.
+pub(super) fn replace_stopped(node: &ControlPlaneNode) -> Result<(), Error> {
     let _lock = lock_control_plane()?;
     let Some(before) = ControlPlaneRecord::load() else { return Ok(()) };
     let write_key = before.write_key.map_or(WriteKey::Plaintext, WriteKey::Named);
-    write(&record_path(), &ControlPlaneRecord { has_run: true, fallback: None, ..prepare(master, &write_key)? })
+    write(&record_path(), &ControlPlaneRecord { has_run: true, fallback: None, ..prepare(node, &write_key)? })
 }
 
-pub(super) fn apply(master: &ControlPlaneNode, write_key: &WriteKey) -> Result<(), Error> {
+pub(super) fn apply(node: &ControlPlaneNode, write_key: &WriteKey) -> Result<(), Error> {
     let _lock = lock_control_plane()?;
-    let record = prepare(master, write_key)?;
-    let bootstraps =
+    let record = prepare(node, write_key)?;
+    let is_bootstrap =
         ControlPlaneRecord::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).check_ready().is_err();
     let first_key = record.write_key.clone().filter(|_| *write_key == WriteKey::Current);
     record.start()?;
     if let Some(key) = first_key {
-        encryption::record_new_cluster(master.address, &key);
+        encryption::record_new_cluster(node.address, &key);
     }
     // A kubelet that found no API server backs off for up to a minute, and starts no other pod until it retries.
-    if bootstraps { systemctl("restart", KUBELET) } else { Ok(()) }
+    if is_bootstrap { systemctl("restart", KUBELET) } else { Ok(()) }
 }
 
-pub(super) fn join(master: &ControlPlaneNode) -> Result<(), Error> {
+pub(super) fn join(control_plane: &ControlPlaneNode) -> Result<(), Error> {
     let (_lock, name) = (lock_control_plane()?, super::settings()?.name);
-    prepare(master, &WriteKey::Current)?.install_manifests()?;
+    prepare(control_plane, &WriteKey::Current)?.install_manifests()?;
     retry_until(JOIN_TIMEOUT, || {
         let node = api::admin(BALANCER, Duration::from_secs(5))?.get(&node_path(&name))?;
-        let awaited = || Note::new("kubernetes-unreported").with("node", &name);
-        node.as_ref().and_then(kubelet_version).map(drop).ok_or_else(awaited)
+        let unreported = || Note::new("kubernetes-unreported").with("node", &name);
+        node.as_ref().and_then(kubelet_version).map(drop).ok_or_else(unreported)
     })
 }
 
-/// A restarted containerd drops each pod in whose cgroup it finds no process, which happens on cgroup v1. The API server
-/// stays ready until the kubelet notices, so an immediate check would let the run continue with the next node.
+/// On cgroup v1, a restarted containerd may find no process in a pod's cgroup and drop the pod. The API server stays
+/// ready until the kubelet notices, so an immediate check would let the run continue with the next node.
 pub(super) fn await_after_runtime_change() -> Result<(), Error> {
     let Some(ControlPlaneRecord { running: Some(revision), master, .. }) = ControlPlaneRecord::load() else {
         return Ok(());

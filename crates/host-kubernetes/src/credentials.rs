@@ -46,15 +46,15 @@ fn member(kind: &str) -> PathBuf {
     format!("{ETCD_CERTIFICATES}/member.{kind}").into()
 }
 
-/// The files with which the controller manager signs requests, each with its CA.
+/// The files with which the controller manager signs CSRs, each with its CA.
 fn signers() -> [(PathBuf, &'static str); 2] {
     [(CLIENT_SIGNER, CLIENT_CA), (SERVER_SIGNER, CA)].map(|(file, stem)| (Path::new(PKI).join(file), stem))
 }
 
 /// The certificate and the key in a kubeconfig, as PEM.
 fn identity(kubeconfig: &str) -> Secret {
-    let whole = text(kubeconfig);
-    let data = whole.lines().filter_map(|line| line.trim().strip_prefix("client-")?.split_once("-data: "));
+    let content = text(kubeconfig);
+    let data = content.lines().filter_map(|line| line.trim().strip_prefix("client-")?.split_once("-data: "));
     Secret::new(data.filter_map(|(_, data)| String::from_utf8(STANDARD.decode(data).ok()?).ok()).collect())
 }
 
@@ -68,40 +68,39 @@ pub(super) fn files() -> Vec<PathBuf> {
     pairs.chain(CONFIGS.map(|(path, ..)| path.into())).chain(signers().map(|(path, _)| path)).collect()
 }
 
-/// A fingerprint of the generated files.
 pub(super) fn stamp() -> String {
     hash::digest_bytes(files().iter().map(text).collect::<String>().as_bytes()).hex().chars().take(16).collect()
 }
 
 /// The certificates, each with its CA. A certificate without its key counts as missing.
-fn leaves(master: &ControlPlaneNode) -> Vec<(String, &'static str)> {
+fn leaves(node: &ControlPlaneNode) -> Vec<(String, &'static str)> {
     let pairs = PAIRS
         .iter()
-        .map(|(stem, by, ..)| (if file(stem, "key").exists() { text(file(stem, "crt")) } else { String::new() }, *by));
+        .map(|(stem, ca, ..)| (if file(stem, "key").exists() { text(file(stem, "crt")) } else { String::new() }, *ca));
     let configs = CONFIGS.iter().map(|(path, ..)| (identity(path).expose().to_owned(), CLIENT_CA));
-    let member = (!master.shares_etcd()).then(|| (text(member("crt")), ETCD_CA));
+    let member = (!node.shares_etcd()).then(|| (text(member("crt")), ETCD_CA));
     pairs.chain(configs).chain(member).collect()
 }
 
 /// The time until the first certificate expires, or zero if one is missing or untrusted. A certificate that expires
 /// with its CA is ignored, because a renewal would not extend it.
-pub(super) fn remaining_validity(master: &ControlPlaneNode, now: OffsetDateTime) -> Duration {
-    let left = |(leaf, stem): (String, &str)| {
-        let under = |by: &str| {
-            let until = valid_until(&leaf, by)?;
-            Some(if Some(until) == valid_until(by, by) { Duration::MAX } else { until - now })
+pub(super) fn remaining_validity(node: &ControlPlaneNode, now: OffsetDateTime) -> Duration {
+    let validity = |(leaf, stem): (String, &str)| {
+        let validity_under = |ca: &str| {
+            let until = valid_until(&leaf, ca)?;
+            Some(if Some(until) == valid_until(ca, ca) { Duration::MAX } else { until - now })
         };
-        pki::split_certificates(&trusted(stem)).find_map(under).unwrap_or_default()
+        pki::split_certificates(&trusted(stem)).find_map(validity_under).unwrap_or_default()
     };
-    leaves(master).into_iter().map(left).min().unwrap_or_default()
+    leaves(node).into_iter().map(validity).min().unwrap_or_default()
 }
 
 /// Whether all certificates are from the current CAs, and the kubeconfigs list exactly the trusted server CAs.
-pub(super) fn are_current(master: &ControlPlaneNode) -> bool {
-    let servers = format!(" {}\n", STANDARD.encode(trusted(CA)));
+pub(super) fn are_current(node: &ControlPlaneNode) -> bool {
+    let server_cas = format!(" {}\n", STANDARD.encode(trusted(CA)));
     signers().iter().all(|(path, _)| path.exists())
-        && CONFIGS.iter().all(|(path, ..)| text(path).contains(&servers))
-        && leaves(master).iter().all(|(leaf, stem)| current(leaf, stem).is_some())
+        && CONFIGS.iter().all(|(path, ..)| text(path).contains(&server_cas))
+        && leaves(node).iter().all(|(leaf, stem)| current(leaf, stem).is_some())
 }
 
 pub(super) fn issue_error(error: pki::Error) -> Error {
@@ -109,49 +108,49 @@ pub(super) fn issue_error(error: pki::Error) -> Error {
 }
 
 /// Fingerprints of the CAs of a shared etcd. An API server reads them only at startup.
-pub(super) fn roots(master: &ControlPlaneNode) -> BTreeSet<String> {
-    let file = if master.shares_etcd() { text(components::etcd_access(&[]).ca) } else { String::new() };
-    let each = file.split("-----END").filter_map(|piece| piece.split_once("-----BEGIN"));
-    each.map(|(_, one)| hash::digest_bytes(one.as_bytes()).hex().to_owned()).collect()
+pub(super) fn roots(node: &ControlPlaneNode) -> BTreeSet<String> {
+    let file = if node.shares_etcd() { text(components::etcd_access(&[]).ca) } else { String::new() };
+    let certificates = file.split("-----END").filter_map(|part| part.split_once("-----BEGIN"));
+    certificates.map(|(_, pem)| hash::digest_bytes(pem.as_bytes()).hex().to_owned()).collect()
 }
 
-fn renew_member(master: &ControlPlaneNode, now: OffsetDateTime) -> Result<(), Error> {
+fn renew_member(node: &ControlPlaneNode, now: OffsetDateTime) -> Result<(), Error> {
     let key = Secret::new(text(member("key")));
-    let names = (master.etcd_subjects.first().map_or("", String::as_str), &master.etcd_subjects[..]);
+    let names = (node.etcd_subjects.first().map_or("", String::as_str), &node.etcd_subjects[..]);
     let issued = issue_member(&issuer(ETCD_CA), names, Some(&key), now).map_err(issue_error)?;
-    // Only `apply` repairs this key. Until then nothing is renewed, because the renewal would be due again at once.
+    // Only `apply` repairs this key. Fail until then, because the renewal would be due again immediately.
     if !pki::key_matches(&issued.chain, &key) {
         return Err(Error::Noted(Note::new("kubernetes-certificate").with("error", member("key").display())));
     }
-    // etcd reads it for each connection.
+    // etcd reloads the certificate for each connection.
     write_if_changed(&member("crt"), issued.chain.as_bytes(), 0o644)
 }
 
 /// Reissues all certificates.
-pub(super) fn renew(master: &ControlPlaneNode, now: OffsetDateTime) -> Result<(), Error> {
-    if !master.shares_etcd() {
-        renew_member(master, now)?;
+pub(super) fn renew(node: &ControlPlaneNode, now: OffsetDateTime) -> Result<(), Error> {
+    if !node.shares_etcd() {
+        renew_member(node, now)?;
     }
-    for (stem, by, user, group) in PAIRS {
-        let subjects = if stem == "apiserver" { &master.subjects[..] } else { &[] };
-        let (holder, key) =
+    for (stem, signer, user, group) in PAIRS {
+        let subjects = if stem == "apiserver" { &node.subjects[..] } else { &[] };
+        let (subject, key) =
             (Subject { subjects, ..Subject::client(user, group) }, Secret::new(text(file(stem, "key"))));
-        let issued = issue(&issuer(by), holder, Some(&key), now).map_err(issue_error)?;
+        let issued = issue(&issuer(signer), subject, Some(&key), now).map_err(issue_error)?;
         write_if_changed(&file(stem, "key"), issued.key.expose().as_bytes(), 0o600)?;
         write_if_changed(&file(stem, "crt"), issued.chain.as_bytes(), 0o644)?;
     }
-    let (ca, clients) = (trusted(CA), issuer(CLIENT_CA));
-    for (path, by) in signers().map(|(path, stem)| (path, issuer(stem))) {
-        write_if_changed(&path, format!("{}{}", by.certificate, by.key.expose()).as_bytes(), 0o600)?;
+    let (ca, client_ca) = (trusted(CA), issuer(CLIENT_CA));
+    for (path, signer) in signers().map(|(path, stem)| (path, issuer(stem))) {
+        write_if_changed(&path, format!("{}{}", signer.certificate, signer.key.expose()).as_bytes(), 0o600)?;
     }
     for (path, user, group) in CONFIGS {
-        let issued = issue(&clients, Subject::client(user, group), None, now).map_err(issue_error)?;
+        let issued = issue(&client_ca, Subject::client(user, group), None, now).map_err(issue_error)?;
         // A controller must not be newer than its API server, so it uses only the local one.
-        let server = if path == ADMIN { master.endpoint.clone() } else { master.address.to_string() };
+        let server = if path == ADMIN { node.endpoint.clone() } else { node.address.to_string() };
         let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
         write_if_changed(
             Path::new(path),
-            components::kubernetes::kubeconfig(&master.cluster, &server, user, data).as_bytes(),
+            components::kubernetes::kubeconfig(&node.cluster, &server, user, data).as_bytes(),
             0o600,
         )?;
     }

@@ -39,10 +39,10 @@ pub fn run_daemon(run_delegated_probes: fn()) {
     });
     let mut loaded = None;
     thread::spawn(move || repeat(|_| super::host_network::maintain(&mut loaded), || true));
-    // These can block on the shared storage for a long time.
-    let (mut served, mut mounted) = (None, None);
-    thread::spawn(move || repeat(|node| volumes::provision_pending(node, &mut served), || true));
-    thread::spawn(move || repeat(|_| stale::restart_containers(&mut mounted), || true));
+    // Separate threads, because these can block on the shared storage for a long time.
+    let (mut idle_version, mut last_device) = (None, None);
+    thread::spawn(move || repeat(|node| volumes::provision_pending(node, &mut idle_version), || true));
+    thread::spawn(move || repeat(|_| stale::restart_containers(&mut last_device), || true));
     let mut attacher = Attacher::default();
     thread::spawn(move || repeat(|node| attacher.reconcile(node), || true));
     thread::spawn(|| repeat(|_| readmit_returned().map_err(Error::Noted), || true));
@@ -56,7 +56,7 @@ pub fn run_daemon(run_delegated_probes: fn()) {
     thread::spawn(|| repeat(|_| super::kubeconfigs::enforce_revocations(), || true));
     let file = |path: &str| std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
     repeat(maintain_certificates, || {
-        file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own)
+        file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(installed, running)| installed == running)
     });
 }
 
@@ -79,20 +79,20 @@ fn repeat_every(interval: Duration, mut work: impl FnMut(&Node) -> Result<(), Er
 
 /// The `ip -batch` commands that turn the listed routes into the desired ones.
 fn route_changes(node: &Node, listed: &str) -> String {
-    let has: Vec<Vec<&str>> = listed.lines().map(|line| line.split(' ').take(3).collect()).collect();
-    let stale = has.iter().filter_map(|route| route.first()).filter(|pods| !node.routes.contains_key(**pods));
-    let lacks = node
+    let present: Vec<Vec<&str>> = listed.lines().map(|line| line.split(' ').take(3).collect()).collect();
+    let stale = present.iter().filter_map(|route| route.first()).filter(|pods| !node.routes.contains_key(**pods));
+    let missing = node
         .routes
         .iter()
-        .filter(|(pods, via)| !has.iter().any(|route| *route == [pods.as_str(), "via", &via.to_string()]));
+        .filter(|(pods, via)| !present.iter().any(|route| *route == [pods.as_str(), "via", &via.to_string()]));
     let stale = stale.map(|pods| format!("route delete {pods} proto {PROTOCOL}\n"));
-    stale.chain(lacks.map(|(pods, via)| format!("route replace {pods} via {via} proto {PROTOCOL}\n"))).collect()
+    stale.chain(missing.map(|(pods, via)| format!("route replace {pods} via {via} proto {PROTOCOL}\n"))).collect()
 }
 
-fn run_with_input(words: [&str; 3], input: String) -> Result<(), Error> {
-    let output = command::run_argv(&words.map(str::to_owned), Some(&Secret::new(input)), command::DEFAULT_TIMEOUT)?;
+fn run_with_input(argv: [&str; 3], input: String) -> Result<(), Error> {
+    let output = command::run_argv(&argv.map(str::to_owned), Some(&Secret::new(input)), command::DEFAULT_TIMEOUT)?;
     let failed = || Error::Command {
-        program: words.join(" "),
+        program: argv.join(" "),
         outcome: "failed".to_owned(),
         message: net::sanitize_line(&output.stderr),
     };
@@ -112,30 +112,31 @@ fn maintain_network(node: &Node) -> Result<(), Error> {
     }
     let listed = command::succeed("ip", &["route", "show", "proto", PROTOCOL], command::DEFAULT_TIMEOUT)?.stdout;
     match route_changes(node, &listed) {
-        none if none.is_empty() => Ok(()),
-        some => run_with_input(["ip", "-batch", "-"], some),
+        changes if changes.is_empty() => Ok(()),
+        changes => run_with_input(["ip", "-batch", "-"], changes),
     }
 }
 
 fn acquire_renewal_lease(node: &Node) -> Result<(), Note> {
     let other = RENEWAL_LEASE.acquire(&api::admin_client()?, &node.name)?;
-    other.map_or(Ok(()), |master| Err(Note::new("kubernetes-turn").with("master", master)))
+    other.map_or(Ok(()), |holder| Err(Note::new("kubernetes-turn").with("master", holder)))
 }
 
 fn maintain_certificates(node: &Node) -> Result<(), Error> {
-    let left = |record: &ControlPlaneRecord| credentials::remaining_validity(&record.master, OffsetDateTime::now_utc());
-    // A run that rotates the root CA restarts the etcd members, and then the control planes under its own guard.
-    let idle =
+    let validity =
+        |record: &ControlPlaneRecord| credentials::remaining_validity(&record.master, OffsetDateTime::now_utc());
+    // Leave new CAs to an active run: it restarts the etcd members, then the control planes, under the quorum guard.
+    let no_run_is_active =
         || host_system::lock::read_status(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
     let due = |record: &ControlPlaneRecord| {
-        left(record) < RENEW_BEFORE || !record.runs() || (!record.has_current_trust() && idle())
+        validity(record) < RENEW_BEFORE || !record.runs() || (!record.has_current_trust() && no_run_is_active())
     };
     if !ControlPlaneRecord::load().as_ref().is_some_and(due) {
         return Ok(());
     }
-    // A step may be doing the same, so check again under the lock.
+    // A step may be renewing concurrently, so check again under the lock.
     let _lock = lock_control_plane()?;
-    // A restore stops the kubelet. Waiting for its pods would hold the lock that the restore needs to load imported keys.
+    // A restore stops the kubelet. Waiting for its pods would hold the lock that the restore needs to import keys.
     let kubelet_runs = |_: &ControlPlaneRecord| host_system::systemd::unit(KUBELET).active == "active";
     let Some(record) = ControlPlaneRecord::load().filter(due).filter(kubelet_runs) else { return Ok(()) };
     // A run was interrupted after it had replaced the pods. They may be crashing, so this must not depend on the API.
@@ -143,18 +144,18 @@ fn maintain_certificates(node: &Node) -> Result<(), Error> {
         tracing::info!("completing an interrupted change of the control plane");
         return record.start();
     }
-    let others =
+    let check_other_nodes =
         || node.other_masters.iter().try_for_each(|other| api::anonymous(*other, ROUND_INTERVAL).check_ready());
-    let turn = match others().and_then(|()| acquire_renewal_lease(node)) {
-        Err(why) if left(&record) >= URGENT_RENEW_BEFORE => return Err(Error::Noted(why)),
-        turn => turn.ok(),
+    let lease = match check_other_nodes().and_then(|()| acquire_renewal_lease(node)) {
+        Err(why) if validity(&record) >= URGENT_RENEW_BEFORE => return Err(Error::Noted(why)),
+        lease => lease.ok(),
     };
-    if left(&record) < RENEW_BEFORE {
+    if validity(&record) < RENEW_BEFORE {
         credentials::renew(&record.master, OffsetDateTime::now_utc())?;
     }
     tracing::info!("restarting the control plane to load its new certificates");
     record.start()?;
-    if turn.is_some() {
+    if lease.is_some() {
         api::admin_client().and_then(|api| RENEWAL_LEASE.release(&api)).map_err(Error::Noted)?;
     }
     Ok(())

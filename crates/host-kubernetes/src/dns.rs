@@ -22,13 +22,13 @@ pub(super) fn check_dns(api: &Api) -> Result<(), Note> {
     let coredns = api.get(COREDNS)?.unwrap_or_default();
     let (status, wanted) = (&coredns["status"], &coredns["spec"]["replicas"]);
     let count = |key: &str| status[key].as_u64().unwrap_or(0);
-    let present = status["observedGeneration"] == coredns["metadata"]["generation"];
+    let is_observed = status["observedGeneration"] == coredns["metadata"]["generation"];
     // More pods are ready than the previous revision has.
     let ready = count("readyReplicas") + count("updatedReplicas") > count("replicas");
-    if *wanted == 0 || (present && ready) { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
+    if *wanted == 0 || (is_observed && ready) { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
 }
 
-/// Not ok if no API server responds. Has a note if CoreDNS is missing, or wants pods and has no ready one.
+/// Fails if no API server responds. Has a note if CoreDNS is missing, or has replicas but none is ready.
 pub(super) fn probe() -> ProbeResult {
     let coredns = api::admin(BALANCER, probes::PROBE_TIMEOUT).and_then(|api| api.get(COREDNS));
     coredns.map_or_else(ProbeResult::bad, |deployment| dns_result(deployment.as_ref()))
@@ -46,9 +46,9 @@ fn dns_result(deployment: Option<&Value>) -> ProbeResult {
     ProbeResult { note: code.map(Note::new), ..ProbeResult::good() }
 }
 
-/// Kubernetes does not rebalance pods, so a cluster that has grown from one node would lose DNS for minutes if that
-/// node failed. A failure here does not fail the join.
-pub(super) fn spread_dns(api: &Api, awaited: bool) {
+/// Evicts a CoreDNS pod if all are on one node. Kubernetes does not rebalance pods, so a cluster that was scaled out
+/// from one node would lose DNS for minutes if that node failed. Errors are only logged.
+pub(super) fn spread_dns(api: &Api, should_wait: bool) {
     let attempt = || {
         let pods = api.list("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns")?;
         let Some(pod) = colocated_pod(&pods) else { return Ok(()) };
@@ -63,7 +63,7 @@ pub(super) fn spread_dns(api: &Api, awaited: bool) {
         }
         if others.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
     };
-    if let Err(error) = retry_until(if awaited { SPREAD_TIMEOUT } else { Duration::ZERO }, attempt) {
+    if let Err(error) = retry_until(if should_wait { SPREAD_TIMEOUT } else { Duration::ZERO }, attempt) {
         tracing::warn!("cannot spread CoreDNS across nodes: {error}");
     }
 }
@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dns_passes_only_with_a_ready_pod() {
+    fn dns_probe_passes_only_with_a_ready_coredns_pod() {
         let scaled =
             |wanted: u64, ready: u64| json!({ "spec": { "replicas": wanted }, "status": { "readyReplicas": ready } });
         for (deployment, code, omitted) in [

@@ -14,7 +14,7 @@ use wire::kubernetes::Proxy;
 
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 pub(super) const PULL_TIMEOUT: Duration = Duration::from_secs(900);
-/// The bootstrap pair may be failing over.
+/// Several attempts, because the bootstrap pair may be failing over.
 const ATTEMPTS: usize = 5;
 
 pub(super) fn proxy() -> Option<Proxy> {
@@ -22,26 +22,27 @@ pub(super) fn proxy() -> Option<Proxy> {
 }
 
 /// Opens a local file or a URL.
-pub fn open(from: &str) -> io::Result<Box<dyn Read>> {
-    open_through(from, proxy().as_ref())
+pub fn open(location: &str) -> io::Result<Box<dyn Read>> {
+    open_through(location, proxy().as_ref())
 }
 
-pub(super) fn open_through(from: &str, proxy: Option<&Proxy>) -> io::Result<Box<dyn Read>> {
-    if from.starts_with('/') {
-        return Ok(Box::new(File::open(from)?));
+pub(super) fn open_through(location: &str, proxy: Option<&Proxy>) -> io::Result<Box<dyn Read>> {
+    if location.starts_with('/') {
+        return Ok(Box::new(File::open(location)?));
     }
-    let ours = fs::read(wire::registry::AUTHORITY).unwrap_or_default();
+    let registry_ca = fs::read(wire::registry::AUTHORITY).unwrap_or_default();
     let proxies = proxy.map(|proxy| web::ProxyRules::fixed(&proxy.url, &proxy.except)).unwrap_or_default();
-    let downloader = web::Downloader::new(RESPONSE_TIMEOUT, web::TrustStore::new(&ours), proxies);
-    let answer = downloader.request(&ureq::http::Method::GET, from.parse().map_err(io::Error::other)?, &[], None)?;
-    if answer.status() != 200 {
-        return Err(io::Error::other(format!("HTTP {}", answer.status())));
+    let downloader = web::Downloader::new(RESPONSE_TIMEOUT, web::TrustStore::new(&registry_ca), proxies);
+    let response =
+        downloader.request(&ureq::http::Method::GET, location.parse().map_err(io::Error::other)?, &[], None)?;
+    if response.status() != 200 {
+        return Err(io::Error::other(format!("HTTP {}", response.status())));
     }
-    Ok(Box::new(web::IdleTimeoutReader::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT)))
+    Ok(Box::new(web::IdleTimeoutReader::new(response.into_body().into_reader(), RESPONSE_TIMEOUT)))
 }
 
-pub(super) fn fetch_error(from: &str) -> impl FnOnce(io::Error) -> Error + use<> {
-    let note = Note::new("kubernetes-unfetched").with("from", from);
+pub(super) fn fetch_error(location: &str) -> impl FnOnce(io::Error) -> Error + use<> {
+    let note = Note::new("kubernetes-unfetched").with("from", location);
     move |error| Error::Noted(note.with("error", error))
 }
 
@@ -52,28 +53,28 @@ pub(super) fn with_retries<T, E>(attempt: impl FnMut() -> Result<T, E>) -> Resul
 }
 
 /// Downloads a binary, and verifies it against its `.sha256` file.
-pub(super) fn download(from: &str, to: &Path) -> io::Result<()> {
+pub(super) fn download(location: &str, to: &Path) -> io::Result<()> {
     let mut sum = String::new();
-    let sum_file = format!("{from}.sha256");
+    let sum_file = format!("{location}.sha256");
     open(&sum_file)
         .map_err(|error| io::Error::other(format!("its .sha256: {error}")))?
         .take(1024)
         .read_to_string(&mut sum)?;
-    save_verified(&mut open(from)?, sum.split_whitespace().next().unwrap_or_default(), to)
+    save_verified(&mut open(location)?, sum.split_whitespace().next().unwrap_or_default(), to)
 }
 
-/// Saves an executable file under its name only if it has this SHA-256.
-pub(super) fn save_verified(from: &mut dyn Read, sum: &str, to: &Path) -> io::Result<()> {
-    let fresh = to.with_extension("part");
-    let mut file = File::options().write(true).create(true).truncate(true).mode(0o755).open(&fresh)?;
-    let (digest, _) = hash::digest_with(from, &mut |piece| file.write_all(piece))?;
+/// Saves an executable at `to` only if its SHA-256 is `sum`.
+pub(super) fn save_verified(reader: &mut dyn Read, sum: &str, to: &Path) -> io::Result<()> {
+    let partial = to.with_extension("part");
+    let mut file = File::options().write(true).create(true).truncate(true).mode(0o755).open(&partial)?;
+    let (digest, _) = hash::digest_with(reader, &mut |chunk| file.write_all(chunk))?;
     if !sum.eq_ignore_ascii_case(digest.hex()) {
         return Err(io::Error::other(format!(
             "checksum mismatch: SHA-256 {} differs from the published checksum",
             digest.hex()
         )));
     }
-    atomic_file::commit(&file, &fresh, to)
+    atomic_file::commit(&file, &partial, to)
 }
 
 #[cfg(test)]

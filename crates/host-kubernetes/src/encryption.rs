@@ -18,7 +18,7 @@ use wire::kubernetes::{ENCRYPTION_CONFIG, PKI};
 
 use super::{ADDONS_RECORD, api, retry_until, write_if_changed};
 
-/// The ConfigMap that names the key of all Secrets. A restore resets it together with the Secrets.
+/// The ConfigMap that records which key encrypts all Secrets. A restore resets it together with the Secrets.
 pub(super) const RECORD: &str = "quorate-encryption";
 pub(super) const API_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -40,7 +40,7 @@ pub(super) fn keyring() -> Keyring {
     directories.map(|directory| read_keyring(directory.join(KEYRING))).fold(Keyring::default(), Keyring::merge)
 }
 
-/// `destroy` keeps the etcd data but deletes the cluster secrets, without which the Secrets in it would be lost.
+/// Copies the keys into etcd's data directory. `destroy` keeps that data but deletes the original keys.
 pub(super) fn keep_keys_with_data() -> Result<(), Error> {
     let keys = keyring();
     let data = etcd_directories().find(|directory| directory.join("member").exists());
@@ -63,7 +63,7 @@ pub(super) fn resolve(key: &WriteKey) -> Result<Option<String>, Error> {
     })
 }
 
-/// The first key of the first provider encrypts. `identity` stays, so that snapshots with plaintext Secrets can be restored.
+/// The first provider's first key encrypts. `identity` is kept, so that snapshots with plaintext Secrets stay readable.
 fn configuration(keyring: &Keyring, write_key: Option<&str>) -> Option<Value> {
     let names = keyring.names();
     let others = names.iter().map(String::as_str).filter(|name| Some(*name) != write_key);
@@ -99,13 +99,14 @@ pub(super) fn recorded_key(api: &Api) -> Result<Option<String>, Note> {
     api.read_config_map(RECORD)
 }
 
-/// A cluster that is encrypted from its first start needs no rewrite. One with add-ons has data from an earlier deployment.
+/// Records that all Secrets use `key`, so that they need no rewrite. Skipped if add-ons exist: then the data is from an
+/// earlier deployment.
 pub(super) fn record_new_cluster(address: SocketAddr, key: &str) {
     let record = || {
         let api = api::admin(address, Duration::from_secs(5))?;
         if api.read_config_map(ADDONS_RECORD)?.is_some() { Ok(()) } else { api.write_config_map(RECORD, key) }
     };
-    // Without the record, the next pass rewrites the Secrets.
+    // Without the record, the next `apply` rewrites the Secrets.
     if let Err(error) = retry_until(API_TIMEOUT, record) {
         tracing::warn!("cannot record the encryption key: {error}");
     }

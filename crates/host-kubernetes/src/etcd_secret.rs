@@ -19,7 +19,7 @@ use super::outdated_pods::{Outdated, is_recreated};
 use super::{api, retry_until};
 
 const MANAGED_BY: &str = "app.kubernetes.io/managed-by";
-/// The annotation that lists the pods which read the previous content.
+/// The annotation that lists the pods that still use the Secret's previous content.
 const OUTDATED: &str = "quorate.dev/outdated-pods";
 const API_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -45,9 +45,10 @@ fn dependent_pods(api: &Api) -> Result<Option<Outdated>, Note> {
 /// Whether the Secret needs no new certificate. One that Quorate does not manage is never replaced.
 pub(super) fn is_current(secret: &Value) -> bool {
     let certificate = file(secret, "cert-file");
-    let fits = pki::key_matches(&certificate, &secret::Secret::new(file(secret, "key-file")));
-    let works = file(secret, "ca-file") == trusted(ETCD_CA) && current(&certificate, ETCD_CA).is_some() && fits;
-    works || secret["metadata"]["labels"][MANAGED_BY] != "quorate"
+    let key_matches = pki::key_matches(&certificate, &secret::Secret::new(file(secret, "key-file")));
+    let is_valid =
+        file(secret, "ca-file") == trusted(ETCD_CA) && current(&certificate, ETCD_CA).is_some() && key_matches;
+    is_valid || secret["metadata"]["labels"][MANAGED_BY] != "quorate"
 }
 
 pub(super) fn outdated(secret: &Value) -> Option<Outdated> {
@@ -59,17 +60,20 @@ pub(super) fn clear_outdated(api: &Api) -> Result<(), Note> {
 }
 
 pub(super) fn issue_secret() -> Result<(), Error> {
-    let ([space, name], api) = (ETCD_SECRET, api::admin_client().map_err(Error::Noted)?);
-    // The platform's pods read it once and would miss a renewal, so it is valid for as long as its CA.
-    let holder = Subject { days: AUTHORITY_DAYS, ..Subject::client(name, None) };
-    let issued = issue(&issuer(ETCD_CA), holder, None, OffsetDateTime::now_utc()).map_err(issue_error)?;
+    let ([namespace_name, name], api) = (ETCD_SECRET, api::admin_client().map_err(Error::Noted)?);
+    // The platform's pods read the certificate once and would miss a renewal, so it is valid as long as its CA.
+    let subject = Subject { days: AUTHORITY_DAYS, ..Subject::client(name, None) };
+    let issued = issue(&issuer(ETCD_CA), subject, None, OffsetDateTime::now_utc()).map_err(issue_error)?;
     let [ca, certificate, key] =
         [&trusted(ETCD_CA), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
     retry_until(API_TIMEOUT, || {
         if read(&api)?.as_ref().is_some_and(is_current) {
             return Ok(());
         }
-        api.apply(&namespace(), &json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": space } }))?;
+        api.apply(
+            &namespace(),
+            &json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": namespace_name } }),
+        )?;
         let annotations = json!({ OUTDATED: json!(dependent_pods(&api)?).to_string() });
         let secret = json!({
             "apiVersion": "v1", "kind": "Secret",

@@ -1,4 +1,4 @@
-//! Finds lost nodes that the controller manager has not tainted, so that their pods are not evicted.
+//! Finds lost nodes whose pods are not evicted, because the controller manager has not tainted them.
 
 use net::kubernetes::Api;
 use serde_json::Value;
@@ -9,7 +9,7 @@ use wire::Note;
 use crate::api::{is_ready, items, name, readiness};
 
 const LEADER_LEASE: &str = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
-/// The taint is due as soon as a node is not ready. A higher `failoverSeconds` only adds time before and after that.
+/// Counted from when a node becomes not ready. A higher `failoverSeconds` does not affect this interval.
 const TAINT_TIMEOUT: Duration = Duration::seconds(80);
 /// At Kubernetes' default eviction rate.
 const EXTRA_TIME_PER_NODE: Duration = Duration::seconds(10);
@@ -52,8 +52,8 @@ fn last_transition(node: &Value) -> Option<OffsetDateTime> {
     timestamp(&readiness(node)?["lastTransitionTime"])
 }
 
-/// Counts only the time in which the current leader could have acted. A new leader removes all these taints and sets them
-/// again, and a node that has recovered may just have ended a suspension.
+/// Counts only the time in which the current leader could have acted. A new leader removes and reapplies all these
+/// taints, and eviction may have been suspended until the last node recovered.
 fn overdue(nodes: &[Value], lease: &Value) -> Option<Untainted> {
     let (acquired, renewed) = (timestamp(&lease["spec"]["acquireTime"])?, timestamp(&lease["spec"]["renewTime"])?);
     let start = nodes.iter().filter(|node| !is_lost(node)).filter_map(last_transition).fold(acquired, Ord::max);
@@ -75,7 +75,7 @@ fn zone(node: &Value) -> [Option<&str>; 2] {
     })
 }
 
-/// The rules of Kubernetes' node lifecycle controller. It evicts normally from a zone that is entirely lost, unless all are.
+/// Mirrors Kubernetes' node lifecycle controller, which evicts normally from an entirely lost zone unless all are lost.
 fn is_withheld(node: &Value, nodes: &[Value]) -> bool {
     let counted =
         || nodes.iter().filter(|it| it["metadata"]["labels"]["node.kubernetes.io/exclude-disruption"].is_null());
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn an_overdue_taint_is_a_fault_unless_kubernetes_withholds_it() {
+    fn overdue_taints_are_classified_as_stalled_or_withheld() {
         for (case, states, lost_s, leader_s, stalled, withheld) in [
             ("healthy", "RRR", 0, 9000, "", ""),
             ("tainted", "RRT", 900, 9000, "", ""),

@@ -22,12 +22,12 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// A file left by kubeadm, k3s or RKE2 on a host where Quorate has not set up a node.
 fn foreign_installation() -> Option<String> {
     let store = Store::new(wire::STATE_DIR);
-    let ours = |path: &str| store.owns(&format!("file:{path}")).unwrap_or(false);
-    let marks =
+    let is_owned = |path: &str| store.owns(&format!("file:{path}")).unwrap_or(false);
+    let markers =
         [wire::kubernetes::KUBELET_CONFIG, "/etc/kubernetes/pki/ca.crt", "/etc/rancher/k3s", "/etc/rancher/rke2"];
-    let mark = marks.into_iter().find(|path| Path::new(path).exists() && !ours(path)).map(str::to_owned);
+    let marker = markers.into_iter().find(|path| Path::new(path).exists() && !is_owned(path)).map(str::to_owned);
     let manifest = control_plane::manifest(PODS[0]);
-    mark.or_else(|| {
+    marker.or_else(|| {
         (manifest.exists() && release::current().is_none() && ControlPlaneRecord::load().is_none())
             .then(|| manifest.display().to_string())
     })

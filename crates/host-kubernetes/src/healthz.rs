@@ -6,13 +6,13 @@ use net::probes::http;
 use net::{sanitize_line, web};
 use wire::Note;
 
-pub(super) fn check_component(program: &str, port: u16) -> Result<(), Note> {
+pub(super) fn check_component(component: &str, port: u16) -> Result<(), Note> {
     let error_text = match web::fetch_page_unverified(&format!("https://127.0.0.1:{port}/healthz")) {
         Ok((200, _)) => return Ok(()),
         Ok((_, page)) => page,
         Err(error) => error.to_string(),
     };
-    Err(Note::new("kubernetes-unhealthy").with("program", program).with("said", error_text))
+    Err(Note::new("kubernetes-unhealthy").with("program", component).with("said", error_text))
 }
 
 pub(super) fn check_kubelet(address: SocketAddr) -> Result<(), Note> {

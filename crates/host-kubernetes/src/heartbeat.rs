@@ -1,4 +1,4 @@
-//! Renews the node's lease while Quorate itself has stopped the kubelet. Its pods keep running, and must not be evicted.
+//! Renews the node's lease while Quorate has stopped the kubelet, so that its running pods are not evicted.
 
 use std::fs;
 use std::path::Path;
@@ -17,7 +17,7 @@ const MARKER: &str = "/run/quorate-kubelet-stopped.json";
 /// After an interrupted run, the node must eventually count as failed.
 const MAX_STOP_DURATION: Duration = Duration::from_secs(1800);
 
-/// For a step that starts the kubelet again, or is followed by one that does.
+/// Stops the kubelet, and makes the daemon renew its lease. This step or a later one must start it again.
 pub(super) fn stop_kubelet() -> Result<(), Error> {
     systemctl("stop", KUBELET)?;
     write(Path::new(MARKER), &(host_system::clock::now() + MAX_STOP_DURATION))
@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_keeps_its_trailing_zeros() {
+    fn micro_time_keeps_trailing_zeros() {
         assert_eq!(
             micro_time(OffsetDateTime::UNIX_EPOCH + Duration::from_millis(61_500)),
             "1970-01-01T00:01:01.500000Z"

@@ -17,7 +17,7 @@ pub(super) fn maintain(loaded: &mut Option<SystemTime>) -> Result<(), Error> {
         tracing::warn!("IP forwarding was disabled; enabling it again. Check /etc/sysctl.conf");
         set_kernel("net.ipv4.ip_forward", "1")?;
     }
-    // A plan can reload only the units that Quorate owns.
+    // Reloaded here, because a plan can reload only the units that Quorate owns.
     let modified = fs::metadata(NETWORK_MANAGER_CONFIG).and_then(|file| file.modified()).ok();
     if modified != *loaded && systemd::unit(NETWORK_MANAGER).active == "active" {
         systemctl("reload", NETWORK_MANAGER)?;

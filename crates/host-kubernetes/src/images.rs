@@ -1,4 +1,4 @@
-//! Pulls a release's images into containerd, before anything needs them.
+//! Pre-pulls a release's images into containerd.
 
 use std::fs;
 
@@ -11,26 +11,26 @@ use wire::kubernetes::{REGISTRY_ACCOUNTS, nested};
 use super::ctr;
 use super::download::with_retries;
 
-/// Pulls those that are missing.
+/// Pulls the images that are missing.
 pub fn pull_all(images: &[String]) -> Result<(), Error> {
     let present = ctr::images(&["check", "--quiet"], None)?;
     let flags = pull_flags(&ctr::version()?);
     let accounts = fs::read_to_string(REGISTRY_ACCOUNTS).map(Secret::new).ok();
-    for image in images.iter().filter(|image| !present.lines().any(|has| has == *image)) {
+    for image in images.iter().filter(|image| !present.lines().any(|line| line == *image)) {
         let (user, password) = accounts.as_ref().and_then(|accounts| account(accounts, image)).unzip();
         let user = user.map(|name| format!("--user={name}"));
         let pull = |name: &str| {
             let options = flags.iter().copied().chain(user.as_deref());
-            let words = ["pull", "--hosts-dir", "/etc/containerd/certs.d"].into_iter().chain(options).chain([name]);
-            ctr::images(&words.collect::<Vec<_>>(), password.as_ref())
+            let args = ["pull", "--hosts-dir", "/etc/containerd/certs.d"].into_iter().chain(options).chain([name]);
+            ctr::images(&args.collect::<Vec<_>>(), password.as_ref())
         };
-        let otherwise = || {
+        let pull_nested = || {
             let other = nested(image)?;
             pull(&other).and_then(|_| ctr::images(&["tag", "--force", &other, image], None)).ok()
         };
-        with_retries(|| pull(image).or_else(|error| otherwise().ok_or(error))).map_err(|error| {
+        with_retries(|| pull(image).or_else(|error| pull_nested().ok_or(error))).map_err(|error| {
             let error = error.to_string();
-            // Its last word follows the log of all requests.
+            // The cause comes last, after the debug log of all requests.
             let cause = error.rsplit_once("ctr: ").map_or(error.as_str(), |(_, cause)| cause);
             Error::Noted(Note::new("kubernetes-unpulled").with("image", image).with("error", cause))
         })?;
@@ -38,8 +38,8 @@ pub fn pull_all(images: &[String]) -> Result<(), Error> {
     Ok(())
 }
 
-/// From version 2 on, ctr by default pulls through the daemon, and fetches the manifests of all platforms, which a bundle
-/// does not carry. Version 1 does neither, and rejects these flags.
+/// From version 2 on, `ctr` by default pulls through the daemon and fetches the manifests of all platforms, which a
+/// bundle does not contain. Version 1 does neither, and rejects these flags.
 fn pull_flags(version: &str) -> &'static [&'static str] {
     let major = version.split_whitespace().nth(2).and_then(|word| word.trim_start_matches('v').split('.').next());
     if major == Some("1") { &[] } else { &["--local", "--skip-metadata"] }
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn an_account_is_used_for_its_own_registry_only() {
+    fn registry_credentials_are_used_only_for_their_registry() {
         let accounts = Secret::new(r#"{"auths": {"a.io:5000": {"username": "me", "password": "p\"w"}}}"#.to_owned());
         let (user, password) = account(&accounts, "a.io:5000/k8s/pause:3.9").unwrap();
         assert_eq!((user.as_str(), password.expose()), ("me", "p\"w"));

@@ -1,7 +1,7 @@
 //! The role bindings of user kubeconfigs.
 //!
-//! Kubernetes cannot revoke a certificate, so revocation deletes the binding. Restoring a snapshot could bring that back, so
-//! each control plane node also records the revocation on its disk, and its daemon deletes the binding again.
+//! Kubernetes cannot revoke a certificate, so revocation deletes the binding. A snapshot restore could recreate it, so
+//! each control plane node also records the revocation on disk, and its daemon deletes the binding again.
 
 use std::fs;
 use std::time::{Duration, SystemTime};
@@ -18,12 +18,12 @@ use super::api::name;
 use super::{api, authorities, state_file, write_if_changed};
 
 const RBAC: &str = "rbac.authorization.k8s.io";
-/// The label with the ID, and the annotation with the [`AccessGrant`].
+/// The key of both the label with the ID and the annotation with the [`AccessGrant`].
 const KEY: &str = "quorate.dev/kubeconfig";
 const CERTIFICATE: &str = "quorate.dev/certificate";
 /// A directory with an empty file for each revoked ID.
 const REVOKED: &str = "revoked-kubeconfigs";
-/// No certificate is valid for longer.
+/// How long a revocation is enforced: longer than any certificate is valid.
 const RETENTION: Duration = Duration::from_secs((DAYS.unsigned_abs() + 1) * 86_400);
 
 fn collection(namespace: Option<&str>) -> String {
@@ -51,7 +51,7 @@ fn grant_of(binding: &Value) -> Option<AccessGrant> {
     serde_json::from_str(binding["metadata"]["annotations"][KEY].as_str()?).ok()
 }
 
-/// Whether its certificate has not expired, and is from a CA that the API servers accept.
+/// Whether the binding's certificate is unexpired and from a CA that the API servers trust.
 fn is_valid(binding: &Value) -> bool {
     let certificate = binding["metadata"]["annotations"][CERTIFICATE].as_str().unwrap_or_default();
     let until = pki::split_certificates(&authorities::trusted(CLIENT_CA)).find_map(|ca| valid_until(certificate, ca));
@@ -76,7 +76,7 @@ fn create(api: &Api, grant: &AccessGrant, certificate: &str) -> Result<(), Note>
         "roleRef": { "apiGroup": RBAC, "kind": "ClusterRole", "name": grant.role },
         "subjects": [{ "apiGroup": RBAC, "kind": "Group", "name": grant.group() }],
     });
-    // The binding exists already if another node created it and its answer was lost.
+    // The binding already exists if another node created it and the response was lost.
     api.request("POST", &collection(grant.namespace.as_deref()), Some(("json", &binding)), &[409]).map(drop)
 }
 
@@ -87,7 +87,7 @@ fn delete_revoked(api: &Api, ids: &[String]) -> Result<(), Note> {
 
 pub fn answer(request: &AccessRequest) -> Result<Vec<AccessGrant>, Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
-    let answer = match request {
+    let result = match request {
         AccessRequest::List => {
             bindings(&api).map(|all| all.iter().filter(|it| is_valid(it)).filter_map(grant_of).collect())
         }
@@ -101,7 +101,7 @@ pub fn answer(request: &AccessRequest) -> Result<Vec<AccessGrant>, Error> {
             delete_revoked(&api, std::slice::from_ref(id)).map(|()| vec![])
         }
     };
-    answer.map_err(Error::Noted)
+    result.map_err(Error::Noted)
 }
 
 /// Run periodically by the node daemon.

@@ -1,4 +1,4 @@
-//! Applies the cluster file's labels and taints to a node. An annotation records them, so that they can be removed later
+//! Applies the cluster file's labels and taints to a node. An annotation records them, so that they can be removed
 //! without touching those of controllers and administrators.
 
 use std::time::Duration;
@@ -37,8 +37,9 @@ fn patch(node: &Value, wanted: &NodeLabels) -> Value {
     let recorded = observe(node).recorded;
     let mut labels: Map<_, _> = recorded.labels.into_keys().map(|key| (key, Value::Null)).collect();
     labels.extend(wanted.labels.iter().map(|(key, value)| (key.clone(), json!(value))));
-    let is_ours = |present: &Value| recorded.taints.iter().chain(&wanted.taints).any(|it| is_same_taint(present, it));
-    let others = items(&node["spec"]["taints"]).filter(|present| !is_ours(present)).cloned();
+    let is_managed =
+        |present: &Value| recorded.taints.iter().chain(&wanted.taints).any(|it| is_same_taint(present, it));
+    let others = items(&node["spec"]["taints"]).filter(|present| !is_managed(present)).cloned();
     let taints: Vec<_> = others.chain(wanted.taints.iter().map(|taint| json!(taint))).collect();
     let record = (*wanted != NodeLabels::default()).then(|| json!(wanted).to_string());
     // The list of taints is replaced as a whole, so the patch must fail if a controller has changed it.

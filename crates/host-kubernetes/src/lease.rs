@@ -20,25 +20,24 @@ impl Lease {
         (host_system::clock::now_ms() - since).abs() < self.duration_ms
     }
 
-    /// The current holder.
     pub fn holder(&self, api: &Api) -> Result<Option<String>, Note> {
         let held = api.get(&self.path())?.filter(|held| self.is_current(held));
         Ok(held.and_then(|held| held["data"]["master"].as_str().map(str::to_owned)))
     }
 
     /// Acquires or renews the lease. Returns the other holder if that fails.
-    pub fn acquire(&self, api: &Api, master: &str) -> Result<Option<String>, Note> {
-        let data = json!({ "master": master, "since": host_system::clock::now_ms().to_string() });
+    pub fn acquire(&self, api: &Api, node: &str) -> Result<Option<String>, Note> {
+        let data = json!({ "master": node, "since": host_system::clock::now_ms().to_string() });
         let own = json!({ "metadata": { "name": self.name }, "data": data });
         if api.request("POST", SYSTEM_CONFIG_MAPS, Some(("json", &own)), &[409])?.is_some() {
             return Ok(None);
         }
         let Some(mut held) = api.get(&self.path())? else { return Ok(Some("-".to_owned())) };
         let holder = held["data"]["master"].as_str().unwrap_or("-").to_owned();
-        if holder != master && self.is_current(&held) {
+        if holder != node && self.is_current(&held) {
             return Ok(Some(holder));
         }
-        // The update has the version that was read, so only one node can take over.
+        // The update includes the `resourceVersion` that was read, so only one node can take over.
         held["data"] = data;
         Ok(api.request("PUT", &self.path(), Some(("json", &held)), &[409])?.is_none().then_some(holder))
     }

@@ -85,7 +85,7 @@ const STATE_FILES: &str = "/var/lib/quorate/kubernetes";
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
 /// The ConfigMap that records the settings of the applied add-ons.
 const ADDONS_RECORD: &str = "quorate-addons";
-/// The routing protocol number that identifies our routes.
+/// The routing protocol number that identifies Quorate's routes.
 const PROTOCOL: &str = "113";
 const TABLE: &str = "quorate_pods";
 const RETRY_INTERVAL: Duration = Duration::from_millis(250);
@@ -151,15 +151,15 @@ fn directory(path: &Path) -> Result<(), Error> {
 }
 
 /// Atomically creates or replaces a symlink.
-fn link(path: &Path, to: &Path) -> Result<(), Error> {
-    let fresh = path.with_extension("new");
-    let _ = fs::remove_file(&fresh);
-    let linked = std::os::unix::fs::symlink(to, &fresh).and_then(|()| fs::rename(&fresh, path));
+fn link(path: &Path, target: &Path) -> Result<(), Error> {
+    let temporary = path.with_extension("new");
+    let _ = fs::remove_file(&temporary);
+    let linked = std::os::unix::fs::symlink(target, &temporary).and_then(|()| fs::rename(&temporary, path));
     linked.map_err(Error::file("cannot link", path))
 }
 
-/// Retries until success. After `limit`, fails with the last error.
-fn retry_until<T>(limit: Duration, attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Error> {
-    let timed_out = |why| Note::new("kubernetes-waited").with("seconds", limit.as_secs()).with_note("why", &why);
-    Retry::new(limit, RETRY_INTERVAL).until_ok(attempt).map_err(timed_out).map_err(Error::Noted)
+/// Retries until success. After `timeout`, fails with the last error.
+fn retry_until<T>(timeout: Duration, attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Error> {
+    let timed_out = |why| Note::new("kubernetes-waited").with("seconds", timeout.as_secs()).with_note("why", &why);
+    Retry::new(timeout, RETRY_INTERVAL).until_ok(attempt).map_err(timed_out).map_err(Error::Noted)
 }

@@ -1,7 +1,7 @@
-//! Keeps connections to a Service on their own node.
+//! Makes Services prefer endpoints on the client's node.
 //!
-//! The pods of a lost node stay behind their Services until the node counts as unreachable, which takes 22 s or more. A
-//! node with a replica of its own does not depend on that.
+//! The pods of a lost node remain Service endpoints until the node is marked unreachable, which takes 22 s or more. A
+//! node with a local replica is not affected by that delay.
 
 use net::kubernetes::Api;
 use serde_json::json;
@@ -20,14 +20,14 @@ fn prefer_same_node(api: &Api, service: &str) -> Result<(), Note> {
     api.request("PATCH", service, Some(("merge-patch+json", &patch)), &[404, 422]).map(drop)
 }
 
-/// Applies the preference to the Services of a namespace and to DNS, and gives DNS a replica for each of three nodes.
+/// Applies the preference to a namespace's Services and to DNS. Scales CoreDNS to 3 if there are at least 3 nodes.
 pub fn localize(api: &Api, namespace: &str) -> Result<(), Note> {
     let services = format!("/api/v1/namespaces/{namespace}/services");
     for service in api.list(&services)? {
         prefer_same_node(api, &format!("{services}/{}", super::api::name(&service)[1]))?;
     }
     prefer_same_node(api, DNS)?;
-    // Any other number than kubeadm's is the operator's choice.
+    // Keep any replica count other than kubeadm's default: the operator has set it.
     let has_default = api.get(COREDNS)?.is_some_and(|coredns| coredns["spec"]["replicas"] == 2);
     if has_default && api.list("/api/v1/nodes")?.len() > 2 {
         api.merge(COREDNS, &json!({ "spec": { "replicas": 3 } }))?;

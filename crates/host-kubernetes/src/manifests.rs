@@ -15,9 +15,9 @@ use wire::kubernetes::{ManifestBatch, ManifestUpdate};
 
 use super::{api, credentials, release, retry_until};
 
-/// The applied digests. It is a Secret, because a digest would let its reader test guesses of a password in a manifest.
+/// Stores the applied digests. It is a Secret, because a digest allows guessing a password in a manifest offline.
 const RECORD: &str = "/api/v1/namespaces/kube-system/secrets/quorate-manifests";
-/// For CRDs to be established, and for the webhooks of a manifest to start.
+/// Allows CRDs to be established, and a manifest's webhooks to start.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(120);
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 /// Errors that do not depend on other objects, so that waiting cannot help.
@@ -49,27 +49,27 @@ fn rejection(batch: &ManifestBatch, stderr: &str) -> (Note, bool) {
     let note = if batch.confidential {
         Note::new("kubernetes-secret-rejected")
     } else {
-        // Messages are shortened, so begin with the line that matters.
+        // Messages are truncated, so start at the line with the permanent error.
         let start = permanent.and_then(|at| stderr[..at].rfind('\n')).unwrap_or(0);
         Note::new("kubernetes-manifest-rejected").with("said", net::sanitize_line(&stderr[start..]))
     };
     (note.with("source", &batch.source), permanent.is_some())
 }
 
-/// Returns an error that a later attempt may not have. Fails on a permanent one.
+/// Applies a batch once. Returns a transient error as `Ok(Some(_))`, and a permanent one as `Err`.
 fn attempt(batch: &ManifestBatch, dry_run: bool) -> Result<Option<Note>, Error> {
     let kubectl = release::kubectl();
     let dry_run = if dry_run { "--dry-run=server" } else { "--dry-run=none" };
-    let words = [&kubectl, "apply", "--server-side", "--force-conflicts", "--field-manager=quorate", dry_run];
-    let words = words.into_iter().chain(["--kubeconfig", credentials::ADMIN, "--filename", "-"]).map(str::to_owned);
-    let output = command::run_argv(&words.collect::<Vec<_>>(), Some(&Secret::new(batch.text.clone())), APPLY_TIMEOUT)?;
+    let argv = [&kubectl, "apply", "--server-side", "--force-conflicts", "--field-manager=quorate", dry_run];
+    let argv = argv.into_iter().chain(["--kubeconfig", credentials::ADMIN, "--filename", "-"]).map(str::to_owned);
+    let output = command::run_argv(&argv.collect::<Vec<_>>(), Some(&Secret::new(batch.text.clone())), APPLY_TIMEOUT)?;
     match (!output.success).then(|| rejection(batch, &output.stderr)) {
         Some((note, true)) => Err(Error::Noted(note)),
         other => Ok(other.map(|(note, _)| note)),
     }
 }
 
-/// A batch that fails does not hold up later ones, on which it may depend.
+/// A failed batch does not block later ones, on which it may depend.
 fn apply_all(batches: &[ManifestBatch]) -> Result<(), Error> {
     let (mut pending, mut retry) = (Vec::from_iter(batches), None);
     loop {
@@ -90,9 +90,9 @@ pub(super) fn apply(update: Option<&Secret>, forget: &[String]) -> Result<(), Er
     let update = update.ok_or_else(|| Error::Damaged("the step is missing the manifests to apply".to_owned()))?;
     let api = api::admin_client().map_err(Error::Noted)?;
     let mut digests = retry_until(APPLY_TIMEOUT, || applied(&api))?;
-    // Objects in a new namespace or of a new CRD cannot be checked yet.
+    // The dry run ignores transient errors: objects in a new namespace or of a new CRD cannot be checked yet.
     update.batches.iter().try_for_each(|batch| attempt(batch, true).map(drop))?;
-    // If this attempt fails halfway, the previous version must be applied again too.
+    // Forget the old digests first, so that reverting the manifests after a partial failure applies them again.
     digests.retain(|path, _| !forget.contains(path) && !update.digests.contains_key(path));
     record(&api, &digests)?;
     apply_all(&update.batches)?;

@@ -24,7 +24,7 @@ pub(super) fn probe() -> ProbeResult {
     find().map_or_else(ProbeResult::good, ProbeResult::bad)
 }
 
-/// Like [`is_ready`], but the error names the failing pod if there is one.
+/// Like [`check_node_ready`], but the error includes the failing pod if there is one.
 pub(super) fn require_ready(api: &Api, node_name: &str, node: Option<&Value>) -> Result<(), Note> {
     is_ready(node_name, node).map_err(|why| node.and_then(|node| diagnose(api, node_name, node)).unwrap_or(why))
 }
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn pods_are_blamed_only_while_the_node_waits_for_its_plugin() {
+    fn pods_are_diagnosed_only_if_the_network_plugin_is_not_ready() {
         let cases = [
             ("False", "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady", true),
             ("False", "container runtime is down", false),

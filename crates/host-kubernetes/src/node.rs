@@ -78,7 +78,7 @@ impl CordonReason {
         write(&self.file(), &before).map(|()| before)
     }
 
-    /// A node that the operator had cordoned stays so.
+    /// Uncordons the node, unless the operator had cordoned it or the other reason still applies.
     pub fn end(self, api: &Api, node: &str) -> Result<(), Note> {
         if read(self.file()).is_some_and(|before: PriorState| !before.cordoned) && !self.other().is_active() {
             cordon(api, node, false)?;
@@ -100,13 +100,16 @@ pub(super) fn is_enrolled() -> bool {
     })
 }
 
-/// `issued`: the client certificate and the serving certificate.
-pub(super) fn enrol(issued: Option<(&IssuedCertificate, &IssuedCertificate)>, rolling: bool) -> Result<(), Error> {
-    let (issued, server) =
-        issued.ok_or_else(|| Error::Damaged("the step is missing the certificate to install".to_owned()))?;
+/// `certificates`: the client certificate and the serving certificate.
+pub(super) fn enrol(
+    certificates: Option<(&IssuedCertificate, &IssuedCertificate)>,
+    rolling: bool,
+) -> Result<(), Error> {
+    let (client, server) =
+        certificates.ok_or_else(|| Error::Damaged("the step is missing the certificate to install".to_owned()))?;
     // The kubelet requires a symlink, which it points to each new certificate.
     let file = Path::new(KUBELET_IDENTITY).with_file_name("kubelet-client-first.pem");
-    write_if_changed(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
+    write_if_changed(&file, format!("{}{}", client.chain, client.key.expose()).as_bytes(), 0o600)?;
     link(Path::new(KUBELET_IDENTITY), &file)?;
     serving::install(server)?;
     if host_system::systemd::unit(KUBELET).active == "active" {
@@ -129,15 +132,15 @@ pub(super) fn unenrol() -> Result<(), Error> {
 }
 
 /// The Node object to register. A kubelet adds its labels to an existing node, but no taints. Until its first report it
-/// admits pods by this capacity, and it never retries a static pod that it has rejected.
+/// admits pods based on this capacity, and it never retries a rejected static pod.
 fn object(name: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Value {
     let taints: Vec<_> =
         super::roles::taint(roles).into_iter().chain(taints.iter().map(|taint| json!(taint))).collect();
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
-    let room = json!({ "cpu": processors.to_string(), "memory": format!("{}Mi", host_system::kernel::memory_mib()), "pods": MAX_PODS });
+    let capacity = json!({ "cpu": processors.to_string(), "memory": format!("{}Mi", host_system::kernel::memory_mib()), "pods": MAX_PODS });
     json!({
         "apiVersion": "v1", "kind": "Node", "metadata": { "name": name },
-        "spec": { "taints": taints }, "status": { "capacity": room, "allocatable": room },
+        "spec": { "taints": taints }, "status": { "capacity": capacity, "allocatable": capacity },
     })
 }
 
@@ -156,7 +159,7 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
     if drain && before.ready {
         CordonReason::Upgrade.drain(&api, &node)?;
     }
-    let former = release::current().unwrap_or_default();
+    let previous = release::current().unwrap_or_default();
     release::activate(version)?;
     match ControlPlaneRecord::load() {
         Some(record) => restart_on_control_plane(&node, &record)?,
@@ -174,7 +177,7 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
         }
         CordonReason::Upgrade.end(&api, &node.name)
     })?;
-    release::keep_only(&[version, &former]);
+    release::keep_only(&[version, &previous]);
     Ok(())
 }
 
@@ -185,8 +188,8 @@ fn restart_on_control_plane(node: &Node, record: &ControlPlaneRecord) -> Result<
     let ready = |address: &SocketAddr| api::anonymous(*address, Duration::from_secs(5)).check_ready();
     retry_until(START_TIMEOUT, || node.other_masters.iter().map(ready).reduce(Result::or).unwrap_or(Ok(())))?;
     crate::heartbeat::stop_kubelet()?;
-    let ended = stop::stop_api_server();
-    systemctl("start", KUBELET).and(ended)?;
+    let stopped = stop::stop_api_server();
+    systemctl("start", KUBELET).and(stopped)?;
     retry_until(START_TIMEOUT, || ready(&record.master.address))
 }
 
@@ -225,15 +228,15 @@ mod tests {
     #[test]
     fn a_new_control_plane_node_has_capacity_and_a_taint() {
         let node = object("node2", Roles { master: true, worker: false }, &BTreeSet::new());
-        let room = |of: &str| {
-            node["status"]["allocatable"][of].as_str().unwrap().trim_end_matches("Mi").parse::<u64>().unwrap()
+        let allocatable = |resource: &str| {
+            node["status"]["allocatable"][resource].as_str().unwrap().trim_end_matches("Mi").parse::<u64>().unwrap()
         };
-        assert!(room("cpu") >= 1 && room("memory") > 0 && room("pods") > 3);
+        assert!(allocatable("cpu") >= 1 && allocatable("memory") > 0 && allocatable("pods") > 3);
         assert_eq!(node["spec"]["taints"][0]["effect"], "NoSchedule");
-        let of_worker =
+        let worker_taints =
             |taints| object("node4", Roles { master: false, worker: true }, &taints)["spec"]["taints"].take();
-        assert_eq!(of_worker(BTreeSet::new()), json!([]));
+        assert_eq!(worker_taints(BTreeSet::new()), json!([]));
         let taints = json!([{ "key": "a", "value": "b", "effect": "NoExecute" }]);
-        assert_eq!(of_worker(serde_json::from_value(taints.clone()).unwrap()), taints);
+        assert_eq!(worker_taints(serde_json::from_value(taints.clone()).unwrap()), taints);
     }
 }

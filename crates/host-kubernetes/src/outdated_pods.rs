@@ -1,4 +1,4 @@
-//! The pods that read a CA or token before its rotation, and which of them can be evicted next.
+//! Tracks the pods that loaded a CA or token before its rotation, and selects the next ones to evict.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -51,16 +51,16 @@ pub(super) fn runs_to_completion(pod: &Value) -> bool {
 /// All pods that have not terminated, reduced to the fields used here.
 pub(super) fn pods(api: &Api) -> Result<Vec<Value>, Note> {
     api.list_as("/api/v1/pods?fieldSelector=status.phase!%3DSucceeded,status.phase!%3DFailed", |pod| {
-        let some = |part: &str, keys: &[&str]| Value::from_iter(keys.iter().map(|key| (*key, pod[part][key].clone())));
+        let pick = |part: &str, keys: &[&str]| Value::from_iter(keys.iter().map(|key| (*key, pod[part][key].clone())));
         json!({
-            "metadata": some("metadata", &["uid", "namespace", "name", "ownerReferences", "deletionTimestamp"]),
-            "spec": some("spec", &["nodeName", "restartPolicy", "serviceAccountName", "volumes"]),
+            "metadata": pick("metadata", &["uid", "namespace", "name", "ownerReferences", "deletionTimestamp"]),
+            "spec": pick("spec", &["nodeName", "restartPolicy", "serviceAccountName", "volumes"]),
             "status": { "conditions": [readiness(&pod)] },
         })
     })
 }
 
-/// Pods that must not be evicted have the empty key.
+/// Groups pods by controller UID. Pods that must not be evicted have the empty key.
 fn by_controller(pods: &[Value]) -> BTreeMap<&str, Vec<&Value>> {
     let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for pod in pods {
@@ -85,7 +85,7 @@ impl Controller {
     }
 }
 
-/// The actions of one round.
+/// The actions of one eviction round.
 #[derive(Default)]
 pub(super) struct Round<'p> {
     pub evict: Vec<&'p Value>,
@@ -96,10 +96,10 @@ pub(super) struct Round<'p> {
 }
 
 impl Outdated {
-    /// The scheduled pods for which `reads` is true.
-    pub fn among(pods: &[Value], reads: impl Fn(&Value) -> bool) -> Option<Self> {
+    /// Collects the scheduled pods for which `is_affected` is true.
+    pub fn among(pods: &[Value], is_affected: impl Fn(&Value) -> bool) -> Option<Self> {
         let (mut outdated, siblings) = (Self::default(), by_controller(pods));
-        for pod in pods.iter().filter(is_live).filter(|pod| pod["spec"]["nodeName"].is_string() && reads(pod)) {
+        for pod in pods.iter().filter(is_live).filter(|pod| pod["spec"]["nodeName"].is_string() && is_affected(pod)) {
             outdated.pods.insert(uid(&pod["metadata"]).to_owned());
             let Some(owner) = controller(pod).filter(|_| is_recreated(pod)) else { continue };
             outdated.controllers.entry(uid(owner).to_owned()).or_insert_with(|| {
@@ -128,11 +128,11 @@ impl Outdated {
         let unevictable = all.remove("").into_iter().flatten().filter(is_live).filter(is_outdated).collect();
         let mut round = Round { unevictable, ..Round::default() };
         for (id, controller) in &self.controllers {
-            let has = all.remove(id.as_str()).unwrap_or_default();
-            let (ready, unready): (Vec<_>, Vec<_>) = has.iter().copied().filter(is_live).partition(is_ready);
+            let owned = all.remove(id.as_str()).unwrap_or_default();
+            let (ready, unready): (Vec<_>, Vec<_>) = owned.iter().copied().filter(is_live).partition(is_ready);
             // Unready pods serve no traffic, and may need the restart to become ready.
             round.evict.extend(unready.into_iter().filter(is_outdated));
-            if ready.len() < controller.ready && ready.len() < desired_replicas(controller)?.unwrap_or(has.len()) {
+            if ready.len() < controller.ready && ready.len() < desired_replicas(controller)?.unwrap_or(owned.len()) {
                 round.awaited.push(format!("{} {}/{}", controller.kind, controller.namespace, controller.name));
             } else {
                 round
@@ -150,13 +150,13 @@ mod tests {
 
     /// Each pod is `OWNER-N`, followed by `!` if it is not ready.
     fn pods(listed: &str) -> Vec<Value> {
-        let pod = |word: &str| {
-            let (name, owner) = (word.trim_end_matches('!'), word.split('-').next().unwrap());
+        let pod = |entry: &str| {
+            let (name, owner) = (entry.trim_end_matches('!'), entry.split('-').next().unwrap());
             let owners = [json!({ "controller": owner != "bare", "uid": owner, "kind": "ReplicaSet", "name": owner })];
             json!({
                 "metadata": { "uid": name, "name": name, "namespace": "n", "ownerReferences": owners },
                 "spec": { "nodeName": "a", "restartPolicy": if owner == "job" { "Never" } else { "Always" } },
-                "status": { "conditions": [{ "type": "Ready", "status": if word == name { "True" } else { "False" } }] },
+                "status": { "conditions": [{ "type": "Ready", "status": if entry == name { "True" } else { "False" } }] },
             })
         };
         listed.split(' ').map(pod).collect()

@@ -1,4 +1,4 @@
-//! Lists nodes, volumes, disruption budgets and pods, and keeps only what pod placement needs of them.
+//! Lists nodes, volumes, disruption budgets and pods, reduced to the fields that placement analysis needs.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -37,11 +37,11 @@ pub fn read(source: &Source) -> Reading {
     }
 }
 
-fn kubectl(program: &str, kubeconfig: &str, path: &str) -> Result<Value, Note> {
+fn kubectl(binary: &str, kubeconfig: &str, path: &str) -> Result<Value, Note> {
     let failed = |stderr: &str| {
         Note::new("platform-program-fails").with("program", "kubectl").with("said", sanitize_line(stderr))
     };
-    let output = command::run(program, &["--kubeconfig", kubeconfig, "get", "--raw", path], PAGE_TIMEOUT)
+    let output = command::run(binary, &["--kubeconfig", kubeconfig, "get", "--raw", path], PAGE_TIMEOUT)
         .map_err(|error| failed(&error.to_string()))?;
     if !output.success {
         return Err(failed(&output.stderr));
@@ -91,8 +91,8 @@ mod tests {
 
     const PODS: usize = 10_000;
 
-    fn collected(limit: Duration, get: Get<'_>) -> Result<Inventory, Note> {
-        collect(&Source { access: Access::Own, shared_paths: vec![] }, Instant::now() + limit, get)
+    fn collected(timeout: Duration, get: Get<'_>) -> Result<Inventory, Note> {
+        collect(&Source { access: Access::Own, shared_paths: vec![] }, Instant::now() + timeout, get)
     }
 
     /// An API server of Kubernetes 1.20 that refuses to list volumes.
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn all_pages_are_read_and_reduced_and_a_refused_list_is_a_gap() {
+    fn all_pages_are_read_without_env_values_and_a_forbidden_list_is_a_gap() {
         let inventory = collected(Duration::from_secs(600), &restricted).unwrap();
         assert_eq!(inventory.workloads.len(), PODS);
         assert_eq!(inventory.gaps.iter().map(|gap| gap.code.as_str()).collect::<Vec<_>>(), ["placement-no-volumes"]);

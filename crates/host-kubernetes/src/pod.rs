@@ -18,36 +18,36 @@ const LABEL: &str = "quorate.dev/probe";
 /// The lifetime of a pod whose probe was killed. The next probe then deletes it.
 const LIFE_S: i64 = 60;
 
-/// Not ok if no API server is ready. Has a note if scheduling fails.
+/// Fails if no API server is ready. Has a note if scheduling fails.
 pub(super) fn probe(image: &str) -> ProbeResult {
     let api = match api::admin(BALANCER, PROBE_TIMEOUT).and_then(|api| api.check_ready().map(|()| api)) {
         Ok(api) => api,
         Err(why) => return ProbeResult::bad(why),
     };
     // An admission webhook that rejects or hangs blocks pods while all other writes succeed.
-    let unmade = |why| Some(Note::new("kubernetes-no-pod").with_note("why", &why));
-    let note = match schedule(&api, image).unwrap_or_else(unmade) {
+    let not_created = |why| Some(Note::new("kubernetes-no-pod").with_note("why", &why));
+    let note = match schedule(&api, image).unwrap_or_else(not_created) {
         None => api.list("/api/v1/nodes?resourceVersion=0").map(|nodes| no_ready_node(&nodes)),
         failure => Ok(failure),
     };
     note.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
 }
 
-/// The test pod tolerates every taint, so it is also scheduled on nodes that are not ready.
+/// Needed because the probe pod tolerates every taint, and so is also scheduled on nodes that are not ready.
 fn no_ready_node(nodes: &[Value]) -> Option<Note> {
     let rejects_pods = |node| api::is_ready("", Some(node)).is_err() || api::pressure(node).is_some();
     nodes.iter().all(rejects_pods).then(|| Note::new("kubernetes-no-ready-node"))
 }
 
 fn pod(image: &str, now_s: i64) -> Value {
-    let confined = json!({
+    let security_context = json!({
         "runAsNonRoot": true, "runAsUser": 65535, "allowPrivilegeEscalation": false,
         "capabilities": { "drop": ["ALL"] }, "seccompProfile": { "type": "RuntimeDefault" },
     });
     json!({
         "metadata": { "generateName": "quorate-probe-", "labels": { LABEL: now_s.to_string() } },
         "spec": {
-            "containers": [{ "name": "pause", "image": image, "imagePullPolicy": "Never", "securityContext": confined }],
+            "containers": [{ "name": "pause", "image": image, "imagePullPolicy": "Never", "securityContext": security_context }],
             // The operator's taints must not fail the probe.
             "tolerations": [{ "operator": "Exists" }],
             "automountServiceAccountToken": false, "restartPolicy": "Never",
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_under_pressure_takes_no_pods() {
+    fn a_node_under_pressure_is_not_schedulable() {
         for (status, fails) in [("True", true), ("False", false)] {
             let conditions =
                 json!([{ "type": "DiskPressure", "status": status }, { "type": "Ready", "status": "True" }]);

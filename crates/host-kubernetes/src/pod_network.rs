@@ -1,4 +1,4 @@
-//! Probes the pod network from inside this node's probe pod, so that packets take the same path as those of any other pod.
+//! Probes the pod network from this node's probe pod, so that packets take the same path as those of other pods.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -19,7 +19,7 @@ use super::settings;
 /// The number of nodes that each node probes, so that the cost grows linearly with the cluster.
 const PEERS: usize = 6;
 const TIMEOUT: Duration = Duration::from_millis(600);
-/// For a peer that has just answered.
+/// Timeout for rechecking a peer that has just responded.
 const RECHECK_TIMEOUT: Duration = Duration::from_millis(60);
 /// The Service sends each query to a random server, which may be on a failed node.
 const DNS_QUERIES: usize = 8;
@@ -28,7 +28,7 @@ const DNS_NAME: &str = "kubernetes.default.svc.cluster.local";
 /// Pod addresses by node.
 type Pods = BTreeMap<String, IpAddr>;
 
-/// The note is for the alert, which cannot compare nodes. `status` uses the readings.
+/// The alert uses the note, because it cannot compare nodes. `status` compares the readings of all nodes.
 pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeResult, Note> {
     let (node, api) = (settings().map_err(|error| error.note())?.name, api::node(Some(PROBE_TIMEOUT))?);
     let endpoints = |service: &str| {
@@ -41,17 +41,17 @@ pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeRes
         let is_ready = api::is_ready(&node, api.get(&api::node_path(&node))?.as_ref()).is_ok();
         Ok(if is_ready { ProbeResult::good().reading(NO_PROBE_POD, true) } else { ProbeResult::good() })
     };
-    let Some(own) = pods.get(&node) else { return unchecked() };
+    let Some(own_address) = pods.get(&node) else { return unchecked() };
     let (dns_pods, peers) = (endpoints(DNS_SERVICE)?, peers(&pods, &node));
     let (seen, services_work) = thread::scope(|scope| {
         let services = scope.spawn(|| TcpStream::connect_timeout(&api_service, TIMEOUT).is_ok());
-        (netns::run_in(*own, || exchange(&peers, dns)), services.join().unwrap_or(false))
+        (netns::run_in(*own_address, || exchange(&peers, dns)), services.join().unwrap_or(false))
     });
     let seen = seen.map_err(|error| Error::file("cannot enter a network namespace in", "/run/netns")(error).note())?;
     // After a reboot, the API still lists the pod's previous address for a while.
-    let Some((answered, resolves)) = seen else { return unchecked() };
+    let Some((responded, resolves)) = seen else { return unchecked() };
     let names = |wanted: bool| {
-        let matching = peers.iter().zip(&answered).filter(|(_, answered)| **answered == wanted);
+        let matching = peers.iter().zip(&responded).filter(|(_, responded)| **responded == wanted);
         matching.map(|((name, _), _)| *name).collect::<Vec<_>>().join(" ")
     };
     let mut result = ProbeResult::good().reading(PEERS_REACHED, names(true)).reading(PEERS_UNREACHED, names(false));
@@ -60,7 +60,7 @@ pub(super) fn probe(dns: SocketAddr, api_service: SocketAddr) -> Result<ProbeRes
         result = result.reading(DNS_UNANSWERED, dns_pods.into_keys().collect::<Vec<_>>().join(" "));
         result.note = Some(Note::new("kubernetes-pods-no-dns"));
     }
-    if !peers.is_empty() && !answered.contains(&true) {
+    if !peers.is_empty() && !responded.contains(&true) {
         result.note = Some(Note::new("kubernetes-pods-isolated"));
     }
     Ok(result)
@@ -72,13 +72,13 @@ fn ready_pods(endpoints: &Value) -> Pods {
     addresses.filter_map(|it| Some((it["nodeName"].as_str()?.to_owned(), it["ip"].as_str()?.parse().ok()?))).collect()
 }
 
-/// The nodes that follow this one in a ring, so that every node is also the target of as many.
+/// The next [`PEERS`] nodes in a ring, so that every node is probed by the same number of nodes.
 fn peers<'p>(pods: &'p Pods, node: &str) -> Vec<(&'p str, IpAddr)> {
     let all = pods.iter().map(|(name, address)| (name.as_str(), *address));
     all.clone().filter(|(name, _)| *name > node).chain(all.filter(|(name, _)| *name < node)).take(PEERS).collect()
 }
 
-/// Runs in the pod's namespace. Returns whether each peer answered, and whether DNS did.
+/// Runs in the pod's network namespace. Returns whether each peer responded, and whether DNS did.
 fn exchange(peers: &[(&str, IpAddr)], dns: SocketAddr) -> (Vec<bool>, bool) {
     let errors_before = icmp_errors();
     let (mut answered, resolves) = thread::scope(|scope| {
@@ -86,7 +86,8 @@ fn exchange(peers: &[(&str, IpAddr)], dns: SocketAddr) -> (Vec<bool>, bool) {
         let resolves = net::dns::resolves(&[dns; DNS_QUERIES], DNS_NAME, TIMEOUT);
         (attempts.into_iter().map(|attempt| attempt.join().unwrap_or(false)).collect::<Vec<_>>(), resolves)
     });
-    // A firewall's ICMP rejection yields the same error as a peer's reset. The pod is idle, so its counter tells them apart.
+    // A firewall's ICMP rejection yields the same error as a peer's reset. The idle pod's ICMP counter distinguishes
+    // them.
     if icmp_errors() != errors_before {
         for ((_, address), answered) in peers.iter().zip(&mut answered).filter(|(_, answered)| **answered) {
             let before = icmp_errors();
@@ -141,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn the_icmp_counter_is_found_by_its_name() {
+    fn icmp_unreachable_counter_is_parsed_by_column_name() {
         let snmp =
             "Ip: Forwarding\nIp: 1\nIcmp: InMsgs InErrors InDestUnreachs\nIcmp: 9 1 7\nIcmpMsg: InType3\nIcmpMsg: 7\n";
         assert_eq!(unreachable_count(snmp), Some(7));

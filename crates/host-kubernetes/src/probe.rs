@@ -24,7 +24,7 @@ const READINESS_TIMEOUT: Duration = Duration::from_millis(700);
 static LAST_READY: Mutex<Option<(Api, Instant)>> = Mutex::new(None);
 
 pub fn probe(check: &Check) -> ProbeResult {
-    let seen = match check {
+    let result = match check {
         Check::Serves { address } => serves(*address),
         Check::Writes { address } => writes(*address),
         Check::Healthy { program, port } => check_component(program, *port),
@@ -42,10 +42,10 @@ pub fn probe(check: &Check) -> ProbeResult {
         Check::NetworkPlugin => return network_plugin::probe(),
         Check::Service { address } => service(*address),
     };
-    seen.map_or_else(ProbeResult::bad, |()| ProbeResult::good())
+    result.map_or_else(ProbeResult::bad, |()| ProbeResult::good())
 }
 
-/// Whether all checks that an API server lists as failed are those of etcd.
+/// Whether `/readyz` lists failed checks, and all of them are etcd checks.
 fn only_etcd(page: &str) -> bool {
     let mut failed = page.lines().filter_map(|line| line.strip_prefix("[-]")).peekable();
     failed.peek().is_some() && failed.all(|check| check.starts_with("etcd"))
@@ -54,22 +54,22 @@ fn only_etcd(page: &str) -> bool {
 fn serves(address: SocketAddr) -> Result<(), Note> {
     let mut last = LAST_READY.lock().unwrap_or_else(PoisonError::into_inner);
     let api = last.as_ref().map_or_else(|| api::anonymous(address, READINESS_TIMEOUT), |(api, _)| api.clone());
-    let (why, waits) = match api.send("GET", "/readyz", None) {
+    let (why, may_be_election) = match api.send("GET", "/readyz", None) {
         Ok((200, _)) => {
             *last = Some((api, Instant::now()));
             return Ok(());
         }
-        Ok(answer) => (api.status_error("/readyz", &answer), only_etcd(&answer.1)),
+        Ok(response) => (api.status_error("/readyz", &response), only_etcd(&response.1)),
         Err(error) => (api.unreachable_error(&error), matches!(error, ureq::Error::Timeout(_))),
     };
-    *last = last.take().filter(|(_, when)| waits && when.elapsed() < ELECTION_GRACE_PERIOD);
+    *last = last.take().filter(|(_, ready_at)| may_be_election && ready_at.elapsed() < ELECTION_GRACE_PERIOD);
     if last.is_some() { Ok(()) } else { Err(why) }
 }
 
 fn writes(address: SocketAddr) -> Result<(), Note> {
     let api = api::admin(address, PROBE_TIMEOUT)?;
     api.check_ready()?;
-    // A node keeps its name, but not necessarily its address.
+    // Use the node name, because the address can change.
     let node = settings().map_err(|error| error.note())?.name;
     api.write_config_map(&format!("quorate-probe-{node}"), &host_system::clock::now_ms().to_string())
 }
@@ -123,8 +123,10 @@ mod tests {
 
     #[test]
     fn only_failed_etcd_checks_count_as_an_election() {
-        let elects = "[+]ping ok\n[-]etcd failed: reason withheld\n[-]etcd-readiness failed: reason withheld\n";
-        assert!(only_etcd(elects));
-        assert!(!only_etcd(&format!("{elects}[-]shutdown failed: reason withheld\n")) && !only_etcd("Unauthorized"));
+        let election_page = "[+]ping ok\n[-]etcd failed: reason withheld\n[-]etcd-readiness failed: reason withheld\n";
+        assert!(only_etcd(election_page));
+        assert!(
+            !only_etcd(&format!("{election_page}[-]shutdown failed: reason withheld\n")) && !only_etcd("Unauthorized")
+        );
     }
 }

@@ -1,6 +1,6 @@
 //! The DaemonSet of idle pods between which the pod network is probed.
 //!
-//! The users' pods would not do: their network policies may forbid the traffic, and a node may have none.
+//! User pods are unsuitable: their network policies may forbid the traffic, and a node may have none.
 
 use std::time::Duration;
 
@@ -11,11 +11,10 @@ use wire::Note;
 
 use super::{api, retry_until};
 
-/// The name of all its objects in `kube-system`.
+/// The name of all the probe's objects in `kube-system`.
 pub(super) const NAME: &str = "quorate-network-probe";
-/// The Service of CoreDNS.
 pub(super) const DNS_SERVICE: &str = "kube-dns";
-/// Nothing listens on it. The pod's kernel answers with a reset, which proves that both directions work.
+/// A closed port. The pod's kernel replies with a TCP reset, which proves that both directions work.
 pub(super) const PORT: u16 = 9;
 
 const RBAC: &str = "rbac.authorization.k8s.io";
@@ -53,7 +52,7 @@ fn objects(image: &str) -> Vec<(String, Value)> {
         "ingress": [{ "from": peers, "ports": port }],
         "egress": [{ "to": peers, "ports": port }, { "ports": [{ "protocol": "UDP", "port": net::dns::PORT }] }],
     } });
-    // A kubelet may not list the pods of other nodes. Endpoints list the ready ones, in the same format in every release.
+    // A kubelet may not list other nodes' pods. Endpoints list the ready ones, in the same format in every version.
     let service = json!({ "spec": { "clusterIP": "None", "selector": labels, "ports": port } });
     let role = json!({
         "rules": [{ "apiGroups": [""], "resources": ["endpoints"], "resourceNames": [NAME, DNS_SERVICE], "verbs": ["get"] }],

@@ -9,7 +9,7 @@ use wire::kubernetes::{CURRENT, PAUSE, PROGRAMS, RELEASES, Release, images, list
 use super::download::{download, fetch_error, with_retries};
 use super::{directory, link, read, write, write_if_changed};
 
-/// Written last. Records what is installed of the release.
+/// The record of an installed release. It is written last, so it marks the release as complete.
 const COMPLETE: &str = "release.json";
 pub(super) const ARCHITECTURE: &str = wire::Architecture::NATIVE.debian();
 
@@ -41,8 +41,12 @@ fn versions() -> Vec<String> {
 }
 
 pub(super) fn complete() -> Vec<Release> {
-    let whole = |version: &String| PROGRAMS.iter().all(|name| version_dir(version).join(name).exists());
-    versions().into_iter().filter(whole).filter_map(|version| read(version_dir(&version).join(COMPLETE))).collect()
+    let has_all_binaries = |version: &String| PROGRAMS.iter().all(|name| version_dir(version).join(name).exists());
+    versions()
+        .into_iter()
+        .filter(has_all_binaries)
+        .filter_map(|version| read(version_dir(&version).join(COMPLETE)))
+        .collect()
 }
 
 /// Removes the binaries of all other releases. The kubelet garbage-collects their images.
@@ -52,7 +56,7 @@ pub(super) fn keep_only(kept: &[&str]) {
     }
 }
 
-/// The kubelet's flags that only some releases know.
+/// The content of `kubelet.env`: flags that only some Kubernetes versions support.
 fn flags(release: &Release) -> String {
     let minor = minor(&release.version).unwrap_or(u32::MAX);
     let remote = (minor < 24).then(|| "--container-runtime=remote".to_owned());
@@ -66,11 +70,11 @@ fn flags(release: &Release) -> String {
 
 pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
     let Release { version, repository, master } = release;
-    let here = version_dir(version);
-    directory(&here)?;
-    for name in PROGRAMS.into_iter().filter(|name| !here.join(name).exists()) {
+    let release_dir = version_dir(version);
+    directory(&release_dir)?;
+    for name in PROGRAMS.into_iter().filter(|name| !release_dir.join(name).exists()) {
         let from = format!("{from}/{}", program(version, ARCHITECTURE, name));
-        with_retries(|| download(&from, &here.join(name))).map_err(fetch_error(&from))?;
+        with_retries(|| download(&from, &release_dir.join(name))).map_err(fetch_error(&from))?;
     }
     host_system::selinux::relabel(Path::new(RELEASES))?;
     let listed =
@@ -78,10 +82,10 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
             .stdout;
     super::images::pull_all(&images(&listed, repository, *master))?;
     if *master {
-        // A kubelet that starts without it cannot watch it for the static pods.
+        // The kubelet cannot watch the manifest directory unless it exists at startup.
         directory(Path::new(crate::MANIFESTS))?;
     }
-    write_if_changed(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
-    write(&here.join(COMPLETE), release)?;
+    write_if_changed(&release_dir.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
+    write(&release_dir.join(COMPLETE), release)?;
     if current().is_none() { activate(version) } else { Ok(()) }
 }

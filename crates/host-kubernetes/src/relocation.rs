@@ -1,4 +1,4 @@
-//! Removes what a node derived from its former address.
+//! Resets the node state that depends on its previous address.
 
 use std::path::Path;
 
@@ -8,9 +8,9 @@ use wire::kubernetes::{BRIDGE, ControlPlaneNode, NODE_DAEMON_UNIT};
 
 use super::{control_plane, node, stop};
 
-/// Stops all pods, which the kubelet starts again with addresses of the new network. Their volumes stay.
-pub(super) fn readdress(master: Option<&ControlPlaneNode>) -> Result<(), Error> {
-    // The node daemon would restart the control plane. An interrupted move may have stopped containerd already.
+/// Stops all pods. The kubelet restarts them with addresses of the new network. Their volumes are kept.
+pub(super) fn readdress(new_config: Option<&ControlPlaneNode>) -> Result<(), Error> {
+    // The node daemon would restart the control plane. An interrupted address change may have stopped containerd.
     systemctl("stop", NODE_DAEMON_UNIT)?;
     systemctl("start", "containerd.service")?;
     stop::halt()?;
@@ -20,7 +20,7 @@ pub(super) fn readdress(master: Option<&ControlPlaneNode>) -> Result<(), Error> 
     if Path::new("/sys/class/net").join(BRIDGE).exists() {
         command::succeed("ip", &["link", "delete", BRIDGE], command::DEFAULT_TIMEOUT)?;
     }
-    // The serving certificate names the address. The next run issues both of the kubelet's certificates.
+    // The serving certificate contains the old address. The next run reissues both kubelet certificates.
     node::unenrol()?;
-    master.map_or(Ok(()), control_plane::replace_stopped)
+    new_config.map_or(Ok(()), control_plane::replace_stopped)
 }

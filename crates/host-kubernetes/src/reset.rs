@@ -11,12 +11,11 @@ use super::static_pod::PODS;
 use super::stop::stop_pods;
 use super::{PROTOCOL, STATE_FILES, TABLE, control_plane, credentials, ctr};
 
-/// Runs a command, and ignores its failure.
-fn run_best_effort(program: &str, words: &[&str]) -> String {
-    command::run(program, words, command::DEFAULT_TIMEOUT).map(|output| output.stdout).unwrap_or_default()
+fn run_best_effort(program: &str, args: &[&str]) -> String {
+    command::run(program, args, command::DEFAULT_TIMEOUT).map(|output| output.stdout).unwrap_or_default()
 }
 
-/// Uninstalls Kubernetes. The kubelet must be stopped.
+/// The kubelet must be stopped.
 pub fn reset() -> Result<(), Error> {
     // The node daemon would treat the deleted certificates as expired, and recreate the control plane.
     if host_system::systemd::unit(NODE_DAEMON_UNIT).exists {
@@ -32,7 +31,7 @@ pub fn reset() -> Result<(), Error> {
     for id in ctr::best_effort(&["containers", "list", "--quiet"]).split_whitespace() {
         ctr::best_effort(&["containers", "delete", id]);
     }
-    let of_pods = |point: &Path| {
+    let is_pod_mount = |point: &Path| {
         let text = point.to_string_lossy();
         [
             "/var/lib/kubelet/pods/",
@@ -43,11 +42,13 @@ pub fn reset() -> Result<(), Error> {
         .iter()
         .any(|it| text.starts_with(it))
     };
-    for mount in mounts::all().iter().rev().filter(|mount| of_pods(&mount.point)) {
+    for mount in mounts::all().iter().rev().filter(|mount| is_pod_mount(&mount.point)) {
         run_best_effort("umount", &["--lazy", &mount.point.to_string_lossy()]);
     }
     for link in [control_plane::KUBECTL, control_plane::ROOT_KUBECONFIG] {
-        if fs::read_link(link).is_ok_and(|to| to.starts_with(RELEASES) || to == Path::new(credentials::ADMIN)) {
+        if fs::read_link(link)
+            .is_ok_and(|target| target.starts_with(RELEASES) || target == Path::new(credentials::ADMIN))
+        {
             let _ = fs::remove_file(link);
         }
     }

@@ -1,4 +1,4 @@
-//! Recreates the pods that read a CA or token before its rotation: a few per controller at a time, respecting
+//! Recreates the pods that loaded a CA or token before its rotation: a few per controller at a time, respecting
 //! disruption budgets. The list is stored in Kubernetes, so any control plane node can resume an interrupted restart.
 
 use std::fs::File;
@@ -19,9 +19,8 @@ use super::{api, etcd_secret, retry_until, state_file};
 
 /// How long to wait until the next pod can be evicted.
 const PROGRESS_TIMEOUT: Duration = Duration::from_secs(300);
-/// How long one step evicts, which leaves time for the last pod before the step's timeout. The next pass continues.
+/// How long one step evicts pods. Leaves time for the last pod before the step's timeout; the next `apply` continues.
 const MAX_STEP_DURATION: Duration = Duration::from_secs(600);
-/// Between two lists of all pods.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 fn pod_names(pods: &[&Value]) -> String {
@@ -40,15 +39,15 @@ fn advance(api: &Api, outdated: &Outdated) -> Result<Progress, Note> {
     let pods = pods(api)?;
     let round = outdated.round(&pods, |controller| controller.desired_replicas(api))?;
     // A refused eviction, as for a pod with two budgets, does not block the others.
-    let gone: Vec<_> = round.evict.iter().map(|pod| evict_pod(api, pod)).collect();
-    if gone.contains(&Ok(true)) {
+    let evicted: Vec<_> = round.evict.iter().map(|pod| evict_pod(api, pod)).collect();
+    if evicted.contains(&Ok(true)) {
         return Ok(Progress::Evicted);
     }
     if !round.awaited.is_empty() {
         return Err(Note::new("kubernetes-restart-unready").with("controllers", abbreviated_list(&round.awaited)));
     }
     if !round.evict.is_empty() {
-        gone.into_iter().try_for_each(|gone| gone.map(drop))?;
+        evicted.into_iter().try_for_each(|evicted| evicted.map(drop))?;
         return Err(Note::new("kubernetes-restart-budget").with("pods", pod_names(&round.evict)));
     }
     let unevictable = || Note::new("kubernetes-restart-kept").with("pods", pod_names(&round.unevictable));
@@ -64,25 +63,25 @@ pub(super) fn restart_outdated() -> Result<(), Error> {
     let path = state_file("restart.lock");
     let _lock =
         File::create(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))?;
-    let (api, begun) = (api::admin_client().map_err(Error::Noted)?, Instant::now());
+    let (api, started) = (api::admin_client().map_err(Error::Noted)?, Instant::now());
     let (secret, mut rollout) = retry_until(API_TIMEOUT, || Ok((etcd_secret::read(&api)?, TokenRollout::read(&api)?)))?;
-    let (of_secret, of_api) =
+    let (etcd_clients, api_clients) =
         (secret.as_ref().and_then(etcd_secret::outdated), rollout.as_mut().and_then(|rollout| rollout.outdated.take()));
-    // Together, so that a pod on both lists restarts once.
-    let Some(all) = of_secret.iter().chain(&of_api).cloned().reduce(Outdated::merge) else { return Ok(()) };
+    // Merge the lists, so that a pod on both restarts only once.
+    let Some(all) = etcd_clients.iter().chain(&api_clients).cloned().reduce(Outdated::merge) else { return Ok(()) };
     loop {
         match retry_until(PROGRESS_TIMEOUT, || advance(&api, &all))? {
-            Progress::Evicted if begun.elapsed() < MAX_STEP_DURATION => {}
+            Progress::Evicted if started.elapsed() < MAX_STEP_DURATION => {}
             Progress::Evicted => {
-                let late = Note::new(code::STEP_TIMEOUT).with("seconds", MAX_STEP_DURATION.as_secs());
-                return Err(Error::Noted(late.with("doing", Work::RestartPods.key())));
+                let timed_out = Note::new(code::STEP_TIMEOUT).with("seconds", MAX_STEP_DURATION.as_secs());
+                return Err(Error::Noted(timed_out.with("doing", Work::RestartPods.key())));
             }
             Progress::Done => break,
             Progress::Stuck(why) => return Err(Error::Noted(why)),
         }
     }
     retry_until(API_TIMEOUT, || {
-        of_secret.iter().try_for_each(|_| etcd_secret::clear_outdated(&api))?;
+        etcd_clients.iter().try_for_each(|_| etcd_secret::clear_outdated(&api))?;
         rollout.iter().try_for_each(|rollout| rollout.write(&api))
     })
 }

@@ -13,20 +13,20 @@ use super::{api, healthz, retry_until};
 const START_TIMEOUT: Duration = Duration::from_secs(300);
 /// The kubelet restarts a container at once, and then after 10 s, so the third exit comes after about 15 s.
 const TRIAL_RESTARTS: u32 = 2;
-/// Without a configuration to return to, waiting longer costs nothing, and etcd may still be starting.
+/// Without a rollback configuration, waiting longer costs nothing, and etcd may still be starting.
 const OTHER_RESTARTS: u32 = 4;
 
-/// `trial`: the configuration is new and can be rolled back, so all three components must prove that they accept it.
-pub(super) fn await_pods(revision: &str, address: SocketAddr, trial: bool) -> Result<(), Error> {
+/// `can_roll_back`: the configuration is new, so all three components must be healthy, not only the API server.
+pub(super) fn await_pods(revision: &str, address: SocketAddr, can_roll_back: bool) -> Result<(), Error> {
     let mut found: Vec<(StaticPod, u32)> = Vec::new();
     let crash = retry_until(START_TIMEOUT, || {
         let sandboxes = PODS.into_iter().skip(found.len()).try_for_each(|name| {
             let pod = StaticPod::find(name, revision)?;
-            let limit = if trial { TRIAL_RESTARTS } else { pod.restarts().unwrap_or(0) + OTHER_RESTARTS };
+            let limit = if can_roll_back { TRIAL_RESTARTS } else { pod.restarts().unwrap_or(0) + OTHER_RESTARTS };
             found.push((pod, limit));
             Ok(())
         });
-        match sandboxes.and_then(|()| check_health(address, trial)) {
+        match sandboxes.and_then(|()| check_health(address, can_roll_back)) {
             Ok(()) => Ok(None),
             Err(why) => found.iter().find_map(|(pod, limit)| pod.crash(*limit)).map(Some).ok_or(why),
         }
@@ -39,5 +39,5 @@ fn check_health(address: SocketAddr, all_components: bool) -> Result<(), Note> {
     HEALTH_PORTS
         .iter()
         .filter(|_| all_components)
-        .try_for_each(|(program, port)| healthz::check_component(program, *port))
+        .try_for_each(|(component, port)| healthz::check_component(component, *port))
 }

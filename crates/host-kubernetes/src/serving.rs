@@ -1,4 +1,4 @@
-//! Kubelet serving certificates: installs a node's first one, and approves the requests for later ones.
+//! Kubelet serving certificates: installs a node's first one, and approves the CSRs for later ones.
 
 use std::path::Path;
 
@@ -28,13 +28,13 @@ pub(super) fn install(issued: &IssuedCertificate) -> Result<(), Error> {
     let file = current.with_file_name("kubelet-server-first.pem");
     write_if_changed(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
     link(current, &file)?;
-    // A kubelet with an earlier release's settings reads these files. It must present the new certificate before the API
-    // servers verify it, but gets its new settings only after them.
+    // A kubelet configured by an earlier release reads these files. It must present the new certificate before the API
+    // servers start to verify it, but its own configuration is updated after theirs.
     let self_signed = ["kubelet.crt", "kubelet.key"].map(|name| current.with_file_name(name));
     self_signed.iter().filter(|path| path.exists()).try_for_each(|path| link(path, current))
 }
 
-/// Whether a node of the cluster file made this request for itself. The API server sets `username`.
+/// Whether a node in the cluster file requested this certificate for itself. The API server sets `username`.
 fn is_legitimate(request: &Value, node: &Node) -> bool {
     let spec = &request["spec"];
     let requester =
@@ -45,7 +45,7 @@ fn is_legitimate(request: &Value, node: &Node) -> bool {
         && requester.is_some_and(|(name, address)| pki::kubelet_request::has_only_own_names(&pem, name, *address))
 }
 
-/// Other requests stay pending, for an administrator or another approver.
+/// Approves legitimate CSRs. Others stay pending, for an administrator or another approver.
 pub(super) fn approve_requests(node: &Node) -> Result<(), Note> {
     if node.kubelets.is_empty() || ControlPlaneRecord::load().is_none() {
         return Ok(());

@@ -10,16 +10,16 @@ use wire::kubernetes::VOLUMES;
 
 use super::ctr::tasks;
 
-/// `done` is the device of the last mount that was handled. An old mount keeps its device number while it is in use.
-pub(super) fn restart_containers(done: &mut Option<String>) -> Result<(), Error> {
-    let whole = mounts::all().into_iter().rfind(is_own_mount);
-    let present = whole.map(|mount| mount.device).filter(|device| Some(device) != done.as_ref());
+/// `last_device` is the device of the last handled mount. An old mount keeps its device number while it is in use.
+pub(super) fn restart_containers(last_device: &mut Option<String>) -> Result<(), Error> {
+    let host_mount = mounts::all().into_iter().rfind(is_own_mount);
+    let present = host_mount.map(|mount| mount.device).filter(|device| Some(device) != last_device.as_ref());
     let Some(present) = present.filter(|_| host_system::shared_mount::probe().ok) else { return Ok(()) };
     let volumes = Path::new("/").join(VOLUMES);
     let stale = |mount: &Mount| is_shared(mount) && mount.device != present && mount.root.starts_with(&volumes);
-    // A graceful stop is useless, because they cannot write.
+    // A graceful stop is useless, because these containers cannot write.
     kill_containers("the shared storage was remounted", stale)?;
-    *done = Some(present);
+    *last_device = Some(present);
     Ok(())
 }
 
@@ -36,9 +36,9 @@ pub(super) fn kill_containers(reason: &str, matches: impl Fn(&Mount) -> bool) ->
 pub(super) fn containers_with(matches: impl Fn(&Mount) -> bool) -> Result<Vec<String>, Error> {
     let mut ids = Vec::new();
     for line in tasks(&["list"])?.lines() {
-        let mut words = line.split_whitespace();
-        let Some((id, process)) = words.next().zip(words.next()) else { continue };
-        if mounts::of_process(process).iter().any(&matches) {
+        let mut fields = line.split_whitespace();
+        let Some((id, pid)) = fields.next().zip(fields.next()) else { continue };
+        if mounts::of_process(pid).iter().any(&matches) {
             ids.push(id.to_owned());
         }
     }

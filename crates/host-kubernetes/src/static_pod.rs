@@ -1,4 +1,4 @@
-//! Observes a static pod through containerd and its log files, which works while no API server does.
+//! Observes a static pod through containerd and its log files, so that no API server is needed.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,7 +9,7 @@ use wire::Note;
 use super::ctr;
 
 pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
-/// A pod with another value in this label is another pod, so it restarts for new certificates and files.
+/// Changing this label replaces the pod, which makes it load new certificates and files.
 pub(super) const REVISION: &str = "quorate.dev/revision";
 const UID: &str = "io.kubernetes.pod.uid";
 const LOGS: &str = "/var/log/pods";
@@ -17,7 +17,7 @@ const LOGS: &str = "/var/log/pods";
 pub(super) struct StaticPod {
     name: &'static str,
     uid: String,
-    /// Has one file for each start of the container, named by its restart count.
+    /// Contains one log file per container start, named after the restart count.
     logs: PathBuf,
 }
 
@@ -39,7 +39,7 @@ impl StaticPod {
         find().ok_or_else(|| Note::new("kubernetes-pod-awaited").with("pod", name))
     }
 
-    /// The restart count of the latest container that has printed something.
+    /// The restart count of the latest container with a non-empty log.
     pub fn restarts(&self) -> Option<u32> {
         let files = fs::read_dir(&self.logs).ok()?.flatten();
         let written = files.filter(|file| file.metadata().is_ok_and(|metadata| metadata.len() > 0));

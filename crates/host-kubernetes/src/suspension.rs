@@ -1,4 +1,4 @@
-//! Keeps all pods off a node while the platform's data is restored. A newer version would migrate that data again.
+//! Stops all pods on a node while the platform's data is restored, or a newer platform version would migrate that data.
 
 use std::fs;
 use std::path::Path;
@@ -34,7 +34,7 @@ pub(super) fn remove() -> Result<(), Error> {
         return Ok(());
     }
     store::remove_if_present(path)?;
-    // It stays if it has other drop-ins.
+    // Fails harmlessly if the directory has other drop-ins.
     let _ = path.parent().map(fs::remove_dir);
     systemd::reload()
 }

@@ -1,4 +1,4 @@
-//! Propagates a rotated CA and signing key to pods. Kubernetes does that itself, except for tokens in Secrets, but a
+//! Propagates a rotated CA and signing key to pods. Kubernetes updates their files, except for tokens in Secrets, but a
 //! pod reads its credentials only once.
 
 use std::collections::BTreeSet;
@@ -60,19 +60,19 @@ pub(super) fn was_replaced() -> bool {
 
 /// Whether a token's key ID matches the first of these public keys.
 fn is_signed_by(token: &str, keys: &str) -> bool {
-    let named = || {
-        let head: Value = serde_json::from_slice(&URL_SAFE_NO_PAD.decode(token.split('.').next()?).ok()?).ok()?;
-        let id = URL_SAFE_NO_PAD.decode(head["kid"].as_str()?).ok()?;
+    let key_id = || {
+        let header: Value = serde_json::from_slice(&URL_SAFE_NO_PAD.decode(token.split('.').next()?).ok()?).ok()?;
+        let id = URL_SAFE_NO_PAD.decode(header["kid"].as_str()?).ok()?;
         Some(host_system::store::hex(&id))
     };
     let key = STANDARD.decode(keys.lines().skip(1).take_while(|line| !line.starts_with('-')).collect::<String>());
-    key.is_ok_and(|key| named().as_deref() == Some(hash::digest_bytes(&key).hex()))
+    key.is_ok_and(|key| key_id().as_deref() == Some(hash::digest_bytes(&key).hex()))
 }
 
 /// Returns the token Secrets once they and all namespaces have the current CA and tokens.
 fn refresh_token_secrets(api: &Api) -> Result<Vec<Value>, Note> {
-    let (authority, keys) = (trusted(CA), read(SIGNING[1]).unwrap_or_default());
-    let (secrets, mut behind) = (api.list(SECRETS)?, Vec::new());
+    let (ca, keys) = (trusted(CA), read(SIGNING[1]).unwrap_or_default());
+    let (secrets, mut outdated) = (api.list(SECRETS)?, Vec::new());
     for secret in &secrets {
         let ([namespace, name], token) = (name(secret), file(secret, "token"));
         let signed = is_signed_by(&token, &keys);
@@ -85,14 +85,14 @@ fn refresh_token_secrets(api: &Api) -> Result<Vec<Value>, Note> {
             );
             api.request("PATCH", &path, Some(("merge-patch+json", &patch)), &[404, 409])?;
         }
-        behind.extend((!signed || file(secret, "ca.crt") != authority).then(|| format!("{namespace}/{name}")));
+        outdated.extend((!signed || file(secret, "ca.crt") != ca).then(|| format!("{namespace}/{name}")));
     }
     let maps = api.list(PUBLISHED)?;
-    behind.extend(maps.iter().filter(|map| map["data"]["ca.crt"] != *authority).map(|map| name(map).join("/")));
-    if behind.is_empty() {
+    outdated.extend(maps.iter().filter(|map| map["data"]["ca.crt"] != *ca).map(|map| name(map).join("/")));
+    if outdated.is_empty() {
         Ok(secrets)
     } else {
-        Err(Note::new("kubernetes-tokens-awaited").with("names", abbreviated_list(&behind)))
+        Err(Note::new("kubernetes-tokens-awaited").with("names", abbreviated_list(&outdated)))
     }
 }
 
@@ -112,20 +112,21 @@ struct RoleHolders(BTreeSet<String>);
 
 impl RoleHolders {
     fn from_bindings(bindings: &[Value]) -> Self {
-        let is_given = |binding: &&Value| binding["metadata"]["labels"]["kubernetes.io/bootstrapping"].is_null();
+        let is_custom = |binding: &&Value| binding["metadata"]["labels"]["kubernetes.io/bootstrapping"].is_null();
         let user = |binding: &Value, subject: &Value| {
             let (namespace, name) =
                 (subject["namespace"].as_str().unwrap_or(name(binding)[0]), subject["name"].as_str()?);
             let is_account = subject["kind"] == "ServiceAccount";
             Some(if is_account { format!("system:serviceaccount:{namespace}:{name}") } else { name.to_owned() })
         };
-        let all = bindings.iter().filter(is_given);
+        let all = bindings.iter().filter(is_custom);
         Self(all.flat_map(|binding| items(&binding["subjects"]).filter_map(move |it| user(binding, it))).collect())
     }
 
     fn has(&self, namespace: &str, account: &Value) -> bool {
         let account = format!("system:serviceaccount:{namespace}:{}", account.as_str().unwrap_or("default"));
-        // Network plugins and others give `system:authenticated` a role, which says nothing of any pod.
+        // Ignore `system:authenticated`: network plugins and others grant it roles, which does not show that a pod uses
+        // them.
         let groups = ["system:serviceaccounts", &format!("system:serviceaccounts:{namespace}")];
         self.0.contains(&account) || groups.iter().any(|group| self.0.contains(*group))
     }
@@ -148,7 +149,8 @@ impl RoleHolders {
 pub(super) fn propagate() -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
     // The operator must delete pods that no controller recreates. They are reported once, before they lose API access.
-    let announces = read(FORMER_CAS).is_some_and(|former| former.contains(pki::first_certificate(&trusted(CA)).trim()));
+    let is_first_phase =
+        read(FORMER_CAS).is_some_and(|former| former.contains(pki::first_certificate(&trusted(CA)).trim()));
     retry_until(PROPAGATION_TIMEOUT, || {
         if !is_due(TokenRollout::read(&api)?.as_ref()) {
             return Ok(());
@@ -156,9 +158,9 @@ pub(super) fn propagate() -> Result<(), Error> {
         let secrets = refresh_token_secrets(&api)?;
         publish_for_kubeadm(&api)?;
         let bindings = |kind: &str| api.list(&format!("/apis/rbac.authorization.k8s.io/v1/{kind}bindings"));
-        let entitled = RoleHolders::from_bindings(&[bindings("clusterrole")?, bindings("role")?].concat());
-        let reads = |pod: &Value| (announces || is_recreated(pod)) && entitled.uses_api(pod, &secrets);
-        TokenRollout { stamp: stamp(), outdated: Outdated::among(&pods(&api)?, reads) }.write(&api)
+        let role_holders = RoleHolders::from_bindings(&[bindings("clusterrole")?, bindings("role")?].concat());
+        let is_affected = |pod: &Value| (is_first_phase || is_recreated(pod)) && role_holders.uses_api(pod, &secrets);
+        TokenRollout { stamp: stamp(), outdated: Outdated::among(&pods(&api)?, is_affected) }.write(&api)
     })
 }
 
@@ -167,11 +169,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_pods_whose_token_has_rights_restart() {
+    fn only_pods_whose_token_has_rbac_roles_are_restarted() {
         let binding = |subject: Value| json!({ "metadata": { "namespace": "a" }, "subjects": [subject] });
         let mut default = binding(json!({ "kind": "Group", "name": "system:serviceaccounts" }));
         default["metadata"]["labels"] = json!({ "kubernetes.io/bootstrapping": "rbac-defaults" });
-        let entitled = RoleHolders::from_bindings(&[
+        let role_holders = RoleHolders::from_bindings(&[
             default,
             binding(json!({ "kind": "Group", "name": "system:authenticated" })),
             binding(json!({ "kind": "ServiceAccount", "name": "operator" })),
@@ -193,7 +195,7 @@ mod tests {
         ] {
             let spec = json!({ "serviceAccountName": account, "volumes": [volume] });
             let pod = json!({ "metadata": { "namespace": namespace }, "spec": spec });
-            assert_eq!(entitled.uses_api(&pod, &secrets), restarts, "{pod}");
+            assert_eq!(role_holders.uses_api(&pod, &secrets), restarts, "{pod}");
         }
     }
 }

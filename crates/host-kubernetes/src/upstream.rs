@@ -16,7 +16,7 @@ use wire::{Change, Difference, Note};
 use super::download::{open_through, save_verified, with_retries};
 use super::release::ARCHITECTURE;
 
-/// What a running containerd needs to start containers.
+/// The projects that a running containerd needs to start containers.
 const RUNTIME: [Project; 2] = [Project::Containerd, Project::Runc];
 
 pub fn observe(Install { project, version, .. }: &Install) -> Difference {
@@ -27,7 +27,7 @@ pub fn observe(Install { project, version, .. }: &Install) -> Difference {
     in_use(*project).filter(|used| used != version).map(change).map_or(Difference::Missing, Difference::Differs)
 }
 
-/// The release gets its directory only when it is verified, complete and runs on this host.
+/// Installs into a staging directory, which is renamed only when the release is verified, complete and runs here.
 pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Error> {
     let Install { project, version, from, .. } = install;
     store.record_original(cluster, &format!("{KIND}:{}", project.name()), || Ok(OriginalState::Nothing))?;
@@ -47,10 +47,10 @@ pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Erro
     };
     with_retries(|| download(install, &asset, staging)).map_err(|error| failed(&error))?;
     let argument = project.version_argument();
-    for program in project.programs().iter().take(1) {
-        // A process that another step is starting can briefly inherit the open file, which makes it "busy".
+    for binary in project.programs().iter().take(1) {
+        // Retry on ETXTBSY: a process that another step forks can briefly inherit the open file.
         with_retries(|| {
-            command::succeed(&staging.join(program).to_string_lossy(), &[argument], command::DEFAULT_TIMEOUT)
+            command::succeed(&staging.join(binary).to_string_lossy(), &[argument], command::DEFAULT_TIMEOUT)
         })
         .map_err(|error| failed(&error))?;
     }
@@ -63,14 +63,14 @@ pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Erro
 /// Removes all versions of the project with this name, unless a running containerd needs them.
 pub fn remove(name: &str) -> Result<bool, Error> {
     let Some(project) = Project::ALL.into_iter().find(|project| project.name() == name) else { return Ok(false) };
-    // A unit that was active before Quorate is not stopped, and a restart could orphan other programs' containers.
+    // Quorate does not stop a containerd that it did not start, and a restart could orphan other software's containers.
     let is_running = || host_system::systemd::unit("containerd.service").active == "active";
     if RUNTIME.contains(&project) && is_running() && in_use(Project::Containerd).is_some() {
         return Ok(false);
     }
     host_system::store::remove_if_present(Path::new(&project.link()))?;
     installed(project).iter().try_for_each(|version| remove_directory(Path::new(&project.directory(version))))?;
-    // It stays while it has other releases.
+    // Fails harmlessly if other releases remain.
     let _ = fs::remove_dir(RELEASES);
     Ok(true)
 }
@@ -106,9 +106,9 @@ fn download(Install { project, from, proxy, .. }: &Install, asset: &Asset, direc
         .map_err(|error| io::Error::other(format!("its checksum file: {error}")))?;
     let sum = asset.checksum(&checksums).ok_or_else(|| io::Error::other("its checksum file does not list it"))?;
     if *project == Project::Runc {
-        let program = directory.join(project.name());
-        save_verified(&mut open(&asset.path)?, &sum, &program)?;
-        fs::set_permissions(program, Permissions::from_mode(0o755))?;
+        let binary = directory.join(project.name());
+        save_verified(&mut open(&asset.path)?, &sum, &binary)?;
+        fs::set_permissions(binary, Permissions::from_mode(0o755))?;
     } else {
         let archive = directory.join(".archive");
         save_verified(&mut open(&asset.path)?, &sum, &archive)?;
@@ -121,12 +121,12 @@ fn download(Install { project, from, proxy, .. }: &Install, asset: &Asset, direc
     }
 }
 
-/// Only file names are used, so that no entry can write outside the directory.
+/// Extracts the executables. Only file names are used, so that no entry can write outside the directory.
 fn unpack_programs(archive: &Path, directory: &Path) -> io::Result<()> {
     for entry in tar::Archive::new(GzDecoder::new(File::open(archive)?)).entries()? {
         let mut entry = entry?;
-        let is_program = entry.header().entry_type().is_file() && entry.header().mode()? & 0o111 != 0;
-        let Some(path) = entry.path()?.file_name().filter(|_| is_program).map(|name| directory.join(name)) else {
+        let is_executable = entry.header().entry_type().is_file() && entry.header().mode()? & 0o111 != 0;
+        let Some(path) = entry.path()?.file_name().filter(|_| is_executable).map(|name| directory.join(name)) else {
             continue;
         };
         let mut file = File::options().write(true).create(true).truncate(true).mode(0o755).open(path)?;
@@ -155,7 +155,7 @@ mod tests {
         builder.into_inner().unwrap().finish().unwrap()
     }
 
-    /// The files that a download of these bytes yields, if the checksum file describes `summed`.
+    /// Downloads `published` with the checksum of `summed`, and returns the installed file names.
     fn downloaded(published: &[u8], summed: &[u8]) -> Result<Vec<String>, String> {
         let (mirror, target) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         let from = mirror.path().display().to_string();
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn only_containerd_and_runc_outlast_the_kubelet() {
+    fn only_containerd_and_runc_count_as_the_container_runtime() {
         for (path, expected) in [
             (Project::Containerd.directory("2.1.9"), true),
             (Project::Containerd.link(), true),
@@ -186,11 +186,11 @@ mod tests {
     }
 
     #[test]
-    fn only_the_programs_of_a_verified_and_complete_archive_are_installed() {
-        let whole = archive(&[("etcd", 0o755), ("README.md", 0o644), ("etcdctl", 0o755), ("etcdutl", 0o755)]);
+    fn only_binaries_of_a_verified_and_complete_archive_are_installed() {
+        let complete = archive(&[("etcd", 0o755), ("README.md", 0o644), ("etcdctl", 0o755), ("etcdutl", 0o755)]);
         let partial = archive(&[("etcd", 0o755), ("etcdctl", 0o755)]);
-        assert_eq!(downloaded(&whole, &whole).unwrap(), ["etcd", "etcdctl", "etcdutl"]);
-        assert!(downloaded(&whole, &partial).unwrap_err().contains("checksum mismatch"));
+        assert_eq!(downloaded(&complete, &complete).unwrap(), ["etcd", "etcdctl", "etcdutl"]);
+        assert!(downloaded(&complete, &partial).unwrap_err().contains("checksum mismatch"));
         assert!(downloaded(&partial, &partial).unwrap_err().contains("etcdutl"));
     }
 }

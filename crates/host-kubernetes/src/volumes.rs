@@ -31,7 +31,7 @@ const ALL_VOLUMES: &str = "/api/v1/persistentvolumes";
 const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 const DEFAULT_CLASS_ANNOTATIONS: [&str; 2] =
     ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
-/// The label and value of the classes that Quorate created. Users may create others with the same provisioner.
+/// The label and its value on the classes that Quorate created. Users may create others with the same provisioner.
 const MANAGED_BY: [&str; 2] = ["app.kubernetes.io/managed-by", "quorate"];
 /// Kubernetes sets these annotations when no volume matches a claim. The first exists since 1.23.
 const PROVISIONER_ANNOTATIONS: [&str; 2] =
@@ -43,14 +43,15 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 /// All storage classes with their provisioners, and the names of those that Quorate created.
 pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<String>), Note> {
     let all = api.list(CLASSES)?;
-    let named = |class: &Value| Some((name(class)[1].to_owned(), class["provisioner"].as_str()?.to_owned()));
+    let name_and_provisioner =
+        |class: &Value| Some((name(class)[1].to_owned(), class["provisioner"].as_str()?.to_owned()));
     let own = all.iter().filter(|class| {
         class["metadata"]["labels"][MANAGED_BY[0]] == MANAGED_BY[1] && class["provisioner"] == PROVISIONER
     });
-    Ok((all.iter().filter_map(named).collect(), own.map(|class| name(class)[1].to_owned()).collect()))
+    Ok((all.iter().filter_map(name_and_provisioner).collect(), own.map(|class| name(class)[1].to_owned()).collect()))
 }
 
-/// Where a volume that Quorate created expects the shared storage.
+/// The shared storage mount point of a volume that Quorate created.
 fn mount_of(volume: &Value) -> Option<&str> {
     if let Some((_, storage)) = gate::of_volume(volume) {
         return Some(storage);
@@ -89,8 +90,8 @@ pub(super) fn create_class(name: &str) -> Result<(), Error> {
     retry_until(TIMEOUT, || {
         let is_default =
             |class: &Value| DEFAULT_CLASS_ANNOTATIONS.iter().any(|key| class["metadata"]["annotations"][key] == "true");
-        let first = !api.list(CLASSES)?.iter().any(is_default);
-        let metadata = json!({ "name": name, "labels": { MANAGED_BY[0]: MANAGED_BY[1] }, "annotations": { DEFAULT_CLASS_ANNOTATIONS[0]: first.to_string() } });
+        let becomes_default = !api.list(CLASSES)?.iter().any(is_default);
+        let metadata = json!({ "name": name, "labels": { MANAGED_BY[0]: MANAGED_BY[1] }, "annotations": { DEFAULT_CLASS_ANNOTATIONS[0]: becomes_default.to_string() } });
         let class = json!({ "metadata": metadata, "provisioner": PROVISIONER, "reclaimPolicy": "Retain" });
         api.request("POST", CLASSES, Some(("json", &class)), &[409]).map(drop)
     })
@@ -102,8 +103,8 @@ pub(super) fn remove_class(name: &str) -> Result<(), Error> {
 }
 
 fn is_pending(claim: &Value) -> bool {
-    let asked = PROVISIONER_ANNOTATIONS.iter().any(|key| claim["metadata"]["annotations"][key] == PROVISIONER);
-    asked && claim["spec"]["volumeName"].is_null() && claim["metadata"]["deletionTimestamp"].is_null()
+    let is_requested = PROVISIONER_ANNOTATIONS.iter().any(|key| claim["metadata"]["annotations"][key] == PROVISIONER);
+    is_requested && claim["spec"]["volumeName"].is_null() && claim["metadata"]["deletionTimestamp"].is_null()
 }
 
 fn pending_claims(api: &Api) -> Result<Vec<Value>, Note> {
@@ -123,13 +124,13 @@ fn uid(claim: &Value) -> &str {
 
 /// Includes the UID, so that a later claim of the same name gets a new directory.
 fn directory(claim: &Value) -> String {
-    let [space, name] = name(claim);
-    format!("{space}_{name:.120}_{}", uid(claim))
+    let [namespace, name] = name(claim);
+    format!("{namespace}_{name:.120}_{}", uid(claim))
 }
 
 fn reference(claim: &Value) -> Value {
-    let [space, name] = name(claim);
-    json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "namespace": space, "name": name, "uid": uid(claim) })
+    let [namespace, name] = name(claim);
+    json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "namespace": namespace, "name": name, "uid": uid(claim) })
 }
 
 fn volume(claim: &Value, storage: &Path) -> Value {
@@ -140,21 +141,21 @@ fn volume(claim: &Value, storage: &Path) -> Value {
     } else {
         storage.join(VOLUMES).join(directory(claim))
     };
-    let older = claim["metadata"]["annotations"].get("volume.beta.kubernetes.io/storage-class");
+    let legacy_class = claim["metadata"]["annotations"].get("volume.beta.kubernetes.io/storage-class");
     let spec = json!({
-        "claimRef": reference(claim), "storageClassName": older.unwrap_or(&claim["spec"]["storageClassName"]),
+        "claimRef": reference(claim), "storageClassName": legacy_class.unwrap_or(&claim["spec"]["storageClassName"]),
         "accessModes": claim["spec"]["accessModes"], "capacity": { "storage": claim["spec"]["resources"]["requests"]["storage"] },
-        // With this type no pod starts where the storage is not mounted.
+        // With type `Directory`, a pod does not start on a node where the storage is not mounted.
         "hostPath": { "path": path, "type": "Directory" }, "persistentVolumeReclaimPolicy": "Retain",
     });
     json!({ "metadata": { "name": format!("pvc-{}", uid(claim)), "annotations": annotations }, "spec": spec })
 }
 
 /// Records an event for `kubectl describe`. Its name is fixed, so it is recorded only once.
-fn record_event(api: &Api, claim: &Value, what: &str, message: &str) -> Result<(), Note> {
+fn record_event(api: &Api, claim: &Value, suffix: &str, message: &str) -> Result<(), Note> {
     let now = OffsetDateTime::now_utc().format(&Rfc3339).ok();
     let event = json!({
-        "metadata": { "name": format!("{}.{what}", uid(claim)) }, "involvedObject": reference(claim), "type": "Warning",
+        "metadata": { "name": format!("{}.{suffix}", uid(claim)) }, "involvedObject": reference(claim), "type": "Warning",
         "reason": "ProvisioningFailed", "message": message, "source": { "component": PROVISIONER },
         "firstTimestamp": now, "lastTimestamp": now,
     });
@@ -164,29 +165,30 @@ fn record_event(api: &Api, claim: &Value, what: &str, message: &str) -> Result<(
 }
 
 fn create_directory(path: &Path, mode: u32) -> Result<(), Error> {
-    let made = match fs::create_dir(path) {
+    let created = match fs::create_dir(path) {
         Err(error)
             if error.kind() == io::ErrorKind::AlreadyExists && path.symlink_metadata().is_ok_and(|it| it.is_dir()) =>
         {
             Ok(())
         }
-        made => made,
+        created => created,
     };
-    made.and_then(|()| fs::set_permissions(path, fs::Permissions::from_mode(mode)))
+    created
+        .and_then(|()| fs::set_permissions(path, fs::Permissions::from_mode(mode)))
         .and_then(|()| fs::File::open(path)?.sync_all())
         .map_err(Error::file("cannot create", path))
 }
 
 fn provision(api: &Api, claim: &Value, storage: &Path) -> Result<(), Error> {
-    let all = storage.join(VOLUMES);
-    let path = all.join(directory(claim));
-    // Any user in a pod may write. The parent directory keeps the host's users out.
-    create_directory(&all, 0o700).and_then(|()| create_directory(&path, 0o777))?;
+    let volumes_dir = storage.join(VOLUMES);
+    let path = volumes_dir.join(directory(claim));
+    // Any user in a pod may write. The parent directory's mode keeps the host's users out.
+    create_directory(&volumes_dir, 0o700).and_then(|()| create_directory(&path, 0o777))?;
     let volume = volume(claim, storage);
     api.request("POST", ALL_VOLUMES, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
 }
 
-/// Whether no claim has changed since this version of their list.
+/// Whether no claim has changed since the resource version `since`.
 fn is_unchanged(api: &Api, since: &str) -> bool {
     let events = api.send("GET", &format!("{CLAIMS}?watch=1&timeoutSeconds=1&resourceVersion={since}"), None);
     events.is_ok_and(|(status, events)| status == 200 && events.is_empty())
@@ -196,17 +198,19 @@ fn is_unchanged(api: &Api, since: &str) -> bool {
 pub(super) type IdleVersion = Option<(String, Instant)>;
 
 /// One round of the node daemon on a control plane node.
-pub(super) fn provision_pending(node: &Node, served: &mut IdleVersion) -> Result<(), Error> {
+pub(super) fn provision_pending(node: &Node, idle_version: &mut IdleVersion) -> Result<(), Error> {
     let Some(storage) = node.storage.as_ref().filter(|_| ControlPlaneRecord::load().is_some()) else { return Ok(()) };
     let api = api::admin_client().map_err(Error::Noted)?;
     // A snapshot restore reverts resource versions, so all claims are listed periodically.
-    *served = served.take().filter(|(version, when)| when.elapsed() < TIMEOUT && is_unchanged(&api, version));
-    if served.is_some() {
+    *idle_version =
+        idle_version.take().filter(|(version, read_at)| read_at.elapsed() < TIMEOUT && is_unchanged(&api, version));
+    if idle_version.is_some() {
         return Ok(());
     }
     lock::prepare(&api).map_err(Error::Noted)?;
     let list = api.get(&format!("{CLAIMS}?limit=1")).map_err(Error::Noted)?.unwrap_or_default();
-    let now = list["metadata"]["resourceVersion"].as_str().map(|version| (version.to_owned(), Instant::now()));
+    let current_version =
+        list["metadata"]["resourceVersion"].as_str().map(|version| (version.to_owned(), Instant::now()));
     let (mut outcome, mut idle) = (Ok(()), true);
     for claim in pending_claims(&api).map_err(Error::Noted)? {
         if let Some(key) = unsupported(&claim) {
@@ -224,11 +228,11 @@ pub(super) fn provision_pending(node: &Node, served: &mut IdleVersion) -> Result
         if PROVISIONING_LEASE.acquire(&api, &node.name).map_err(Error::Noted)?.is_some() {
             break;
         }
-        let provided = provision(&api, &claim, Path::new(storage));
-        outcome =
-            outcome.and(provided.inspect_err(|error| drop(record_event(&api, &claim, "failed", &error.to_string()))));
+        let provisioned = provision(&api, &claim, Path::new(storage));
+        outcome = outcome
+            .and(provisioned.inspect_err(|error| drop(record_event(&api, &claim, "failed", &error.to_string()))));
     }
-    *served = now.filter(|_| idle);
+    *idle_version = current_version.filter(|_| idle);
     outcome
 }
 
@@ -236,15 +240,17 @@ fn find_problem(api: &Api, class: &str) -> Result<Option<Note>, Note> {
     if !classes(api)?.0.contains_key(class) {
         return Ok(Some(Note::new("kubernetes-no-class").with("class", class)));
     }
-    let made = |claim: &Value| OffsetDateTime::parse(claim["metadata"]["creationTimestamp"].as_str()?, &Rfc3339).ok();
-    let late = |claim: &Value| {
-        unsupported(claim).is_none() && made(claim).is_some_and(|at| at + TIMEOUT < OffsetDateTime::now_utc())
+    let created_at =
+        |claim: &Value| OffsetDateTime::parse(claim["metadata"]["creationTimestamp"].as_str()?, &Rfc3339).ok();
+    let is_overdue = |claim: &Value| {
+        unsupported(claim).is_none() && created_at(claim).is_some_and(|at| at + TIMEOUT < OffsetDateTime::now_utc())
     };
-    let claims: Vec<_> = pending_claims(api)?.into_iter().filter(late).map(|claim| name(&claim).join("/")).collect();
+    let claims: Vec<_> =
+        pending_claims(api)?.into_iter().filter(is_overdue).map(|claim| name(&claim).join("/")).collect();
     Ok((!claims.is_empty()).then(|| Note::new("kubernetes-unbound").with("claims", abbreviated_list(&claims))))
 }
 
-/// Not ok where no API server answers.
+/// Fails if no API server responds. Has a note if the class is missing or claims stay unbound.
 pub(super) fn probe(class: &str) -> ProbeResult {
     let seen = api::admin(BALANCER, probes::PROBE_TIMEOUT).and_then(|api| find_problem(&api, class));
     seen.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
@@ -255,12 +261,12 @@ mod tests {
     use super::*;
 
     fn claim(spec: &Value) -> Value {
-        let (space, name, uid) = ("s".repeat(63), "n".repeat(253), "a".repeat(36));
-        json!({ "metadata": { "namespace": space, "name": name, "uid": uid, "annotations": { PROVISIONER_ANNOTATIONS[1]: PROVISIONER } }, "spec": spec })
+        let (namespace, name, uid) = ("s".repeat(63), "n".repeat(253), "a".repeat(36));
+        json!({ "metadata": { "namespace": namespace, "name": name, "uid": uid, "annotations": { PROVISIONER_ANNOTATIONS[1]: PROVISIONER } }, "spec": spec })
     }
 
     #[test]
-    fn only_a_claim_that_asks_for_an_empty_directory_gets_one() {
+    fn only_pending_claims_without_unsupported_fields_are_provisioned() {
         assert!(
             is_pending(&claim(&json!({})))
                 && !is_pending(&claim(&json!({ "volumeName": "a" })))
@@ -272,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn only_our_own_volumes_report_a_mount() {
+    fn only_quorate_volumes_report_a_storage_mount() {
         for (mode, gated) in [("ReadWriteOnce", true), ("ReadWriteOncePod", true), ("ReadWriteMany", false)] {
             let mut volume = volume(&claim(&json!({ "accessModes": [mode] })), Path::new("/srv/shared"));
             assert_eq!((mount_of(&volume), gate::of_volume(&volume).is_some()), (Some("/srv/shared"), gated));
@@ -300,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_names_fit_and_no_link_is_followed() {
+    fn volume_directory_supports_maximum_names_and_rejects_symlinks() {
         let storage = tempfile::tempdir().unwrap();
         let (path, link) = (storage.path().join(directory(&claim(&json!({})))), storage.path().join("link"));
         create_directory(&path, 0o777).and_then(|()| create_directory(&path, 0o777)).unwrap();

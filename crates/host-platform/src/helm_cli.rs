@@ -19,9 +19,9 @@ use crate::kubernetes::Client;
 const CHART: &str = "chart";
 const VALUES: &str = "values.json";
 const PLUGINS: &str = "plugins";
-/// The stateful hooks that the post-renderer has taken from Helm.
+/// The stateful hooks that the post-renderer has removed from Helm's output.
 const DIVERTED: &str = "diverted.json";
-/// For rendering, and for Helm to record a timeout of its own.
+/// Extra time for rendering, and for Helm to record its own timeout.
 const TIMEOUT_MARGIN: Duration = Duration::from_secs(120);
 
 pub(crate) struct Helm<'a> {
@@ -49,21 +49,21 @@ impl<'a> Helm<'a> {
         Ok(Self { program: format!("{}/helm", Project::Helm.directory(&job.helm)), profile, client })
     }
 
-    fn run(&self, command: &str, flags: &[&str], limit: Duration) -> Result<String, Note> {
+    fn run(&self, command: &str, flags: &[&str], timeout: Duration) -> Result<String, Note> {
         let [home, plugins, chart, values] = ["", PLUGINS, CHART, VALUES].map(|name| path(name).display().to_string());
         let environment =
             [format!("HOME={home}"), format!("HELM_PLUGINS={plugins}"), format!("KUBECONFIG={ADMIN_CONFIG}")];
         let Profile { release, namespace, .. } = *self.profile;
-        let start = [self.program.as_str(), command, release, &chart, "--namespace", namespace, "--values", &values];
-        let words: Vec<_> = environment.iter().map(String::as_str).chain(start).chain(flags.iter().copied()).collect();
-        let output = command::run("env", &words, limit).map_err(|error| error.note())?;
+        let prefix = [self.program.as_str(), command, release, &chart, "--namespace", namespace, "--values", &values];
+        let args: Vec<_> = environment.iter().map(String::as_str).chain(prefix).chain(flags.iter().copied()).collect();
+        let output = command::run("env", &args, timeout).map_err(|error| error.note())?;
         if output.success {
             return Ok(output.stdout);
         }
         Err(Note::new("platform-helm").with("command", command).with("said", self.client.secrets.quote(&output.stderr)))
     }
 
-    /// Renders the chart without changing anything. It sees no CRD of the cluster, so the chart's own always appear.
+    /// Renders the chart without changing anything. Helm does not see the cluster's CRDs, so the chart's always appear.
     pub fn render(&self, release: &Release) -> Result<Vec<Object>, Note> {
         let server = self.client.api.get("/version")?.unwrap_or_default();
         let flags = ["--include-crds", "--kube-version", server["gitVersion"].as_str().unwrap_or_default()];
@@ -100,10 +100,11 @@ pub(crate) fn unmanaged_crds(objects: &[Object]) -> Vec<Value> {
 pub fn post_render() -> Result<(), Note> {
     let release = load_job()?.release;
     let stateful = crate::definition(&release.platform)?.profile().stateful_hooks;
-    let piped = |error| Error::file("cannot use", "the pipe to Helm")(error).note();
-    let mut objects = objects::parse_and_patch(&io::read_to_string(io::stdin()).map_err(piped)?, &release.patches)?;
+    let pipe_error = |error| Error::file("cannot use", "the pipe to Helm")(error).note();
+    let mut objects =
+        objects::parse_and_patch(&io::read_to_string(io::stdin()).map_err(pipe_error)?, &release.patches)?;
     objects.retain(|object| !object.is_hook_of(&[CRD]));
     let (diverted, kept): (Vec<_>, Vec<_>) = objects.iter().partition(|object| object.is_hook_of(stateful));
     write(DIVERTED, &diverted.into_iter().map(Object::without_helm_annotations).collect::<Vec<_>>())?;
-    io::stdout().write_all(objects::stream(kept).as_bytes()).and_then(|()| io::stdout().flush()).map_err(piped)
+    io::stdout().write_all(objects::stream(kept).as_bytes()).and_then(|()| io::stdout().flush()).map_err(pipe_error)
 }

@@ -66,7 +66,8 @@ impl Revision {
         OffsetDateTime::parse(created, &Rfc3339).map_or(time::Duration::MAX, |at| OffsetDateTime::now_utc() - at)
     }
 
-    /// Does what Helm would have done if it had seen its own end. Fails if the revision has changed since it was read.
+    /// Marks an interrupted revision as failed, as Helm would have. Fails if the revision has changed since it was
+    /// read.
     pub fn mark_failed(&self, api: &Api, profile: &Profile) -> Result<(), Note> {
         let (mut release, mut secret) = (self.release.clone(), self.secret.clone());
         helm::values::overlay(&mut release, &json!({ "info": { "status": "failed", "description": "Interrupted" } }));

@@ -1,4 +1,4 @@
-//! One release: all checks first, then the changes, then the first login.
+//! Installs or upgrades the release: runs all checks, makes the changes, and waits for the first login.
 
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
@@ -24,9 +24,9 @@ use crate::workloads;
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(3);
-/// With a request's timeout of 10 s, a job stops before another host can take its lock.
+/// Even with a 10 s request timeout added, the job stops before its lock expires.
 const RENEWAL_TIMEOUT: Duration = Duration::from_secs(30);
-/// For an API server to return, or for a request that depends on it.
+/// How long API requests are retried.
 const API_TIMEOUT: Duration = Duration::from_secs(60);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 
@@ -47,10 +47,10 @@ pub(crate) fn run(job: &Job) -> Result<bool, Note> {
         publish_stage(&Note::new("platform-stage-lock").with("host", holder));
         thread::sleep(RETRY_INTERVAL);
     }
-    let (working, ended) = mpsc::channel::<()>();
+    let (stop_sender, stop_receiver) = mpsc::channel::<()>();
     let renewer = thread::spawn(move || {
         let mut renewed = Instant::now();
-        while ended.recv_timeout(RENEWAL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+        while stop_receiver.recv_timeout(RENEWAL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
             let sent = Instant::now();
             if LOCK.acquire(&api, &host) == Ok(None) {
                 renewed = sent;
@@ -63,7 +63,7 @@ pub(crate) fn run(job: &Job) -> Result<bool, Note> {
         let _ = LOCK.release(&api);
     });
     let outcome = run_locked(definition, job, &mut client);
-    drop(working);
+    drop(stop_sender);
     let _ = renewer.join();
     outcome
 }
@@ -103,7 +103,7 @@ fn reference(object: &Value) -> Value {
 }
 
 impl<'a> Run<'a> {
-    /// Changes nothing in Kubernetes.
+    /// Validates the release and pulls its images, without changing anything in Kubernetes.
     fn check(&self) -> Result<CheckedRelease<'a>, Note> {
         self.state.admit(self.definition, self.job)?;
         let chart = self.fetch_chart()?;
@@ -119,10 +119,10 @@ impl<'a> Run<'a> {
     fn fetch_chart(&self) -> Result<ChartFiles, Note> {
         publish_stage(&Note::new("platform-stage-chart"));
         let (chart, local) = (&self.release.chart, self.job.chart.as_ref().and_then(|text| STANDARD.decode(text).ok()));
-        // The bootstrap pair's address may be moving.
+        // Retry, because the bootstrap pair's address may be failing over.
         let verified = Retry::new(5 * RETRY_INTERVAL, RETRY_INTERVAL)
             .until_ok(|| helm::fetch::fetch(chart, local.as_deref(), &host_kubernetes::download))?;
-        // A published checksum changes with its archive, so the first release of a version pins its files.
+        // A published checksum can be replaced with its archive, so the first installation of a version pins its files.
         let is_pinned = chart.sha256.is_some() || matches!(chart.source, Source::Local { .. });
         let same_source =
             |record: &&Record| record.release.version == self.release.version && record.release.chart == *chart;
@@ -186,7 +186,7 @@ impl<'a> Run<'a> {
         let attempt = || {
             let pods = || workloads::rolled_out(&client.api, definition.profile().namespace);
             host_kubernetes::localize(&client.api, definition.profile().namespace)?;
-            // A pod that cannot start explains more than an operator that waits for it.
+            // Prefer a pod's start failure to the error of the platform operator that waits for it.
             definition.converge(&self.release, client).map_or_else(|why| pods().and(Err(why)), |()| pods())?;
             definition.create_accounts(self.job, client, &http)?;
             let session = definition.log_in(&http, url, &self.job.monitor)?;

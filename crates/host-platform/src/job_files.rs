@@ -11,7 +11,7 @@ use wire::Note;
 use wire::platform::Job;
 
 pub(crate) const UNIT: &str = "quorate-release.service";
-/// In memory and only for root, because its files contain passwords.
+/// On tmpfs and readable only by root, because the files contain passwords.
 const DIRECTORY: &str = "/run/quorate-release";
 pub(crate) const JOB: &str = "job.json";
 pub(crate) const STAGE: &str = "stage.json";
@@ -40,7 +40,7 @@ pub(crate) fn load_job() -> Result<Job, Note> {
     read(JOB)
 }
 
-/// Publishes what the job waits for.
+/// Publishes the job's current stage.
 pub(crate) fn publish_stage(stage: &Note) {
     if read::<Note>(STAGE).ok().as_ref() != Some(stage) {
         tracing::info!("{stage}");

@@ -1,4 +1,4 @@
-//! The Kubernetes API and kubectl, as a release uses them.
+//! Access to the Kubernetes API and kubectl for a release.
 
 use std::time::Duration;
 
@@ -18,11 +18,10 @@ const KUBECTL_TIMEOUT: Duration = Duration::from_secs(120);
 
 pub(crate) struct Client {
     pub api: Api,
-    /// Errors of Helm and kubectl can quote the objects that they sent.
+    /// The values to redact, because errors of Helm and kubectl can quote the objects that they sent.
     pub secrets: Secrets,
 }
 
-/// A file in a Secret.
 pub(crate) fn secret_file(secret: &Value, name: &str) -> Option<Vec<u8>> {
     STANDARD.decode(secret["data"][name].as_str()?).ok()
 }
@@ -33,10 +32,10 @@ impl Client {
     }
 
     fn kubectl(&self, namespace: &str, arguments: &[&str], input: &Secret) -> Result<String, Note> {
-        let program = host_kubernetes::kubectl();
-        let start = [program.as_str(), "--kubeconfig", ADMIN_CONFIG, "--namespace", namespace];
-        let words: Vec<_> = start.iter().chain(arguments).map(|word| (*word).to_owned()).collect();
-        let output = command::run_argv(&words, Some(input), KUBECTL_TIMEOUT).map_err(|error| error.note())?;
+        let binary = host_kubernetes::kubectl();
+        let prefix = [binary.as_str(), "--kubeconfig", ADMIN_CONFIG, "--namespace", namespace];
+        let argv: Vec<_> = prefix.iter().chain(arguments).map(|argument| (*argument).to_owned()).collect();
+        let output = command::run_argv(&argv, Some(input), KUBECTL_TIMEOUT).map_err(|error| error.note())?;
         let failed = || {
             Note::new("platform-kubectl").with("command", arguments[0]).with("said", self.secrets.quote(&output.stderr))
         };
@@ -54,7 +53,7 @@ impl Client {
         Ok(())
     }
 
-    /// Server-side, so that the fields which the platform's operator has added stay.
+    /// Applies server-side, which keeps the fields that the platform's operator has added.
     pub fn apply(&self, namespace: &str, objects: &[Value]) -> Result<(), Note> {
         self.for_objects(
             namespace,

@@ -1,6 +1,6 @@
 //! The platform's Helm release, on a control host.
 //!
-//! The helper only compares and waits. The release itself runs in a transient unit, so that it survives a lost SSH session.
+//! The helper only compares and waits. The release job runs in a transient unit, so it survives a lost SSH session.
 
 mod helm_cli;
 mod helm_storage;

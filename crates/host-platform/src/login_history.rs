@@ -1,4 +1,4 @@
-//! What the node daemon's logins mean, and when the next one is due. No I/O; times are Unix milliseconds.
+//! Evaluates the node daemon's login attempts, and schedules the next one. No I/O; times are Unix milliseconds.
 
 use net::probes::ProbeResult;
 use serde::{Deserialize, Serialize};
@@ -9,17 +9,17 @@ use wire::platform::login;
 const INTERVAL_MS: u64 = 30_000;
 const UNSTEADY_INTERVAL_MS: u64 = 2000;
 const FAILED_INTERVAL_MS: u64 = 10_000;
-/// A command accepts a result of this age, so its polling causes no more logins than that.
+/// Maximum age of a result that a command accepts. It also limits the logins that polling causes.
 const FRESH_MS: u64 = 5000;
-/// The interval, and an attempt whose requests are all slow.
+/// Covers [`INTERVAL_MS`] plus an attempt in which all requests are slow.
 const STALE_MS: u64 = 75_000;
-/// Until Kubernetes notices a lost node, its pods receive requests. Only consecutive failures beyond both limits are an outage.
+/// Until Kubernetes detects a lost node, its pods receive requests. Only failures beyond both limits are an outage.
 const TOLERATED_MS: u64 = 20_000;
 const TOLERATED_ATTEMPTS: u32 = 3;
 
 pub(crate) enum Attempt {
     Succeeded,
-    /// It succeeded, but this pod on the node is not ready.
+    /// The login succeeded, but this pod on the node is not ready.
     LacksReplica(String),
     NotInstalled,
     Failed {
@@ -58,7 +58,7 @@ struct Failures {
     why: Note,
     count: u32,
     since_ms: u64,
-    /// The platform cannot start without the Kubernetes API, so its time to start counts from here.
+    /// When the Kubernetes API last became available. The platform's start timeout counts from here.
     api_since_ms: u64,
     follows_success: bool,
 }
@@ -106,7 +106,7 @@ impl LoginHistory {
     pub fn is_due(&self, now_ms: u64, is_requested: bool) -> bool {
         let interval_ms = match &self.state {
             State::Failing(failures) if self.tolerates(failures) => UNSTEADY_INTERVAL_MS,
-            // Reading the record involves no login.
+            // Without a release, an attempt only reads the record, which is cheap.
             State::NotInstalled if is_requested => 0,
             _ if is_requested => FRESH_MS,
             State::Works | State::LacksReplica { .. } => INTERVAL_MS,
@@ -151,8 +151,8 @@ impl LoginHistory {
 mod tests {
     use super::*;
 
-    /// One attempt every `step_s`, the first at 0: `.` succeeds, `r` too but lacks a replica, `n` finds no release, `x` fails, `a` fails without an API.
-    /// Also returns the time of the last one.
+    /// Replays one attempt every `step_s`: `.` succeeds, `r` succeeds but lacks a replica, `n` finds no release, `x`
+    /// fails, `a` fails without an API. Also returns the time of the last attempt.
     fn after(attempts: &str, step_s: u64) -> (LoginHistory, u64) {
         let mut history = None;
         for (number, letter) in (0_u64..).zip(attempts.chars()) {
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_recent_success_is_healthy() {
+    fn login_probe_passes_only_after_a_recent_success() {
         for (case, attempts, step_s, age_s, ok, code) in [
             ("a success", "x.", 2, 30, true, None),
             ("the daemon has stopped", ".", 2, 76, false, Some(login::UNCHECKED)),
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn polling_does_not_multiply_logins() {
+    fn polling_does_not_exceed_the_login_rate_limit() {
         // The seconds until the next attempt without and with a request, and whether a command then waits for it.
         for (attempts, expected) in
             [(".", (30, 5, true)), (".x", (2, 2, false)), ("x", (10, 5, false)), ("n", (10, 0, true))]

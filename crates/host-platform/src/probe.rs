@@ -1,7 +1,7 @@
 //! The probes of the platform.
 //!
-//! A login may take longer than any probe, and is too expensive to repeat for each caller. So only the node daemon logs in.
-//! The agent reads its latest result, and commands request a fresh one.
+//! A login can exceed the probe timeout, and is too expensive to repeat for each caller, so only the node daemon logs
+//! in. The agent reads its latest result, and commands request a fresh one.
 
 use std::fs;
 use std::path::Path;
@@ -58,7 +58,7 @@ pub fn latest_login(check: &Check) -> ProbeResult {
     result().unwrap_or_else(|| ProbeResult::bad(Note::new(login::UNCHECKED)))
 }
 
-/// The node daemon's part: logs in if an attempt is due, and publishes the result.
+/// Runs in the node daemon: logs in if an attempt is due, and publishes the result.
 pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
     let Check::Login { platform, url, password_file } = check else { return Ok(()) };
     let previous = published(url);
@@ -67,7 +67,7 @@ pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
     }
     let definition = crate::definition(platform)?;
     let http = |request: &HttpRequest| net::web::exchange(request, REQUEST_TIMEOUT);
-    // Until a release exists, the password is not sent to whatever listens at the URL.
+    // Do not send the password before a release exists: another server may listen at the URL.
     let record = || Client::new().and_then(|client| Record::load(&client.api, platform)).map(|it| it.is_some());
     let is_installed = if previous.as_ref().is_some_and(LoginHistory::works) { Ok(true) } else { record() };
     let session = (is_installed != Ok(false)).then(|| log_in(definition, &http, url, password_file));
@@ -84,7 +84,7 @@ pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
     stored.map_err(|error| error.note())
 }
 
-/// While its own replica is not ready, a node's logins depend on another node. Other probes report a failing API.
+/// An unready replica on this node, which makes its logins depend on another node. Other probes report API failures.
 fn unready_replica(definition: &dyn Definition) -> Option<String> {
     let (namespace, node) = (definition.profile().namespace, host_kubernetes::node_name().ok()?);
     let path = format!("/api/v1/namespaces/{namespace}/pods?fieldSelector=spec.nodeName%3D{node}");

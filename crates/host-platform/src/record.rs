@@ -1,4 +1,4 @@
-//! Quorate's record of its last release. It is stored in Kubernetes, so that restoring etcd restores it with the release.
+//! Quorate's record of its last release. It is stored in Kubernetes, so an etcd restore keeps the two consistent.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -19,12 +19,12 @@ pub(crate) struct Record {
     /// Its values include `inherited`.
     pub release: Release,
     pub public: Release,
-    /// The values of a release that was installed by hand. They stay in effect under those of the cluster file.
+    /// The values of a manually installed release. They stay in effect unless the cluster file overrides them.
     pub inherited: Value,
     pub monitor: Account,
     /// The digest of the chart's files.
     pub chart: String,
-    /// Helm's revision, once the release has ended with a login.
+    /// Helm's revision number, once a login has confirmed the release.
     pub completed: Option<u64>,
     /// Set while Helm runs, so a pending revision is known to be Quorate's own.
     pub helm_started: bool,

@@ -6,7 +6,7 @@ use wire::platform::Check;
 
 use crate::kubernetes::Client;
 
-/// Deletes stuck pods, and moves replicas back to their nodes. Every control host does this, so a pod may already be gone.
+/// Deletes stuck pods, and spreads replicas across nodes. Every control host does this, so a pod may already be gone.
 pub fn repair(check: &Check) -> Result<(), Note> {
     let Check::Login { platform, .. } = check else { return Ok(()) };
     let (definition, client) = (crate::definition(platform)?, Client::new()?);

@@ -1,4 +1,4 @@
-//! The release as it is in Kubernetes, compared with a job.
+//! Reads the release's state from Kubernetes, and compares it with a job.
 
 use std::path::Path;
 
@@ -51,8 +51,8 @@ impl State {
 
     /// The values that the release had before Quorate adopted it.
     pub fn inherited(&self) -> Value {
-        let by_hand = || self.revision.as_ref().map(|revision| revision.release["config"].clone());
-        let values = self.record.as_ref().map(|record| record.inherited.clone()).or_else(by_hand);
+        let manual_values = || self.revision.as_ref().map(|revision| revision.release["config"].clone());
+        let values = self.record.as_ref().map(|record| record.inherited.clone()).or_else(manual_values);
         values.filter(Value::is_object).unwrap_or_else(|| json!({}))
     }
 
@@ -127,7 +127,7 @@ impl State {
 fn moved_data<'p>(stored: &Value, desired: &Value, pointers: &[&'p str]) -> Option<&'p str> {
     let effective = |values: &Value, pointer: &str| {
         let value = values.pointer(pointer).or_else(|| stored["chart"]["values"].pointer(pointer));
-        // A port may be written as a number or as a text.
+        // A port may be written as a number or as a string.
         value
             .filter(|it| !it.is_null())
             .map(|it| it.as_str().map_or_else(|| it.to_string(), str::to_owned))

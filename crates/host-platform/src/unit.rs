@@ -25,17 +25,16 @@ fn await_end() {
     }
 }
 
-/// Runs the job, after one that an earlier run has left running. Returns whether it changed anything.
+/// Runs the job, after waiting for any job of an earlier run. Returns whether it changed anything.
 pub fn apply(update: &Update) -> Result<bool, Note> {
     let job = crate::state::job_of(update)?;
     await_end();
     clear();
     write(JOB, &job)?;
     let (unit, limit) = (format!("--unit={UNIT}"), format!("--property=RuntimeMaxSec={}", update.limit_s()));
-    let start = ["--quiet", "--collect", &unit, &limit, wire::PROGRAM, "platform-release"];
-    let outcome = command::succeed("systemd-run", &start, command::DEFAULT_TIMEOUT)
-        .map_err(|error| error.note())
-        .and_then(|_| {
+    let args = ["--quiet", "--collect", &unit, &limit, wire::PROGRAM, "platform-release"];
+    let outcome =
+        command::succeed("systemd-run", &args, command::DEFAULT_TIMEOUT).map_err(|error| error.note()).and_then(|_| {
             await_end();
             read::<Result<bool, Note>>(OUTCOME)?
         });

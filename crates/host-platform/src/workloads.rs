@@ -5,7 +5,6 @@ use platforms::release::WorkloadKind;
 use serde_json::Value;
 use wire::Note;
 
-/// Why a pod does not start.
 fn start_failure(pod: &Value) -> Option<String> {
     let list = |key: &str| pod["status"][key].as_array().into_iter().flatten();
     let waiting = list("initContainerStatuses").chain(list("containerStatuses")).map(|it| &it["state"]["waiting"]);
@@ -14,7 +13,7 @@ fn start_failure(pod: &Value) -> Option<String> {
     Some(net::sanitize_line(&format!("{}: {}", cause["reason"].as_str()?, cause["message"].as_str()?)))
 }
 
-/// The name of a pod of one of these Deployments that should be ready and is not.
+/// The name of an unready, non-terminating pod of a Deployment for which `is_needed` is true.
 pub(crate) fn unready_pod(pods: &[Value], is_needed: impl Fn(&str) -> bool) -> Option<String> {
     pods.iter().find_map(|pod| {
         let (name, status) = (pod["metadata"]["name"].as_str()?, &pod["status"]);

@@ -14,10 +14,9 @@ use wire::{Note, code};
 
 /// Space that stays free after a transfer, for a generation's links and for other users of the disk.
 pub(super) const RESERVED_SPACE: u64 = 64 << 20;
-/// The overhead of a blob: its directory, and its links in two generations.
+/// The disk overhead of a blob: its directory, and its links in two generations.
 const BLOB_OVERHEAD: u64 = 32 << 10;
 
-/// The content store of a bootstrap host.
 #[derive(Clone, Debug)]
 pub struct Depot {
     pub(super) root: PathBuf,
@@ -31,14 +30,14 @@ pub(super) fn create_directory(directory: &Path) -> io::Result<()> {
 }
 
 /// Writes whole buffers, because `io::copy` would need 128 writes per megabyte.
-fn append(from: &mut impl BufRead, to: &mut File) -> io::Result<u64> {
+fn append(reader: &mut impl BufRead, file: &mut File) -> io::Result<u64> {
     let mut written = 0;
     loop {
-        let length = from.fill_buf().and_then(|piece| to.write_all(piece).map(|()| piece.len()))?;
+        let length = reader.fill_buf().and_then(|chunk| file.write_all(chunk).map(|()| chunk.len()))?;
         if length == 0 {
             return Ok(written);
         }
-        from.consume(length);
+        reader.consume(length);
         written += length as u64;
     }
 }
@@ -74,20 +73,21 @@ impl Depot {
         changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age < time))
     }
 
-    /// All stored blobs.
     pub(super) fn stored_blobs(&self) -> impl Iterator<Item = Digest> + use<> {
-        entries(&self.blobs().join("sha256")).flat_map(|some| entries(&some)).filter_map(|path| digest_in_name(&path))
+        entries(&self.blobs().join("sha256"))
+            .flat_map(|prefix_dir| entries(&prefix_dir))
+            .filter_map(|path| digest_in_name(&path))
     }
 
     fn has(&self, digest: &Digest, size: u64) -> bool {
         fs::metadata(self.blob(digest)).is_ok_and(|file| file.len() == size)
     }
 
-    /// The missing ones of these blobs, each with the number of bytes received so far.
+    /// The blobs that are not stored yet, each with the number of bytes received so far.
     pub(super) fn missing_blobs(&self, blobs: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
-        let begun = |digest: &Digest| fs::metadata(self.incoming().join(digest.hex())).map_or(0, |file| file.len());
-        let lacking = blobs.iter().filter(|(digest, size)| !self.has(digest, **size));
-        lacking.map(|(digest, size)| (digest.clone(), begun(digest).min(*size))).collect()
+        let received = |digest: &Digest| fs::metadata(self.incoming().join(digest.hex())).map_or(0, |file| file.len());
+        let missing = blobs.iter().filter(|(digest, size)| !self.has(digest, **size));
+        missing.map(|(digest, size)| (digest.clone(), received(digest).min(*size))).collect()
     }
 
     pub(super) fn free(&self) -> u64 {
@@ -96,11 +96,11 @@ impl Depot {
 
     /// The disk space needed to receive these blobs.
     fn space_needed(&self, blobs: &BTreeMap<Digest, u64>) -> u64 {
-        let to_come = self
+        let remaining = self
             .missing_blobs(blobs)
             .into_iter()
             .map(|(digest, received)| (blobs[&digest] - received).saturating_add(BLOB_OVERHEAD));
-        to_come.fold(RESERVED_SPACE, u64::saturating_add)
+        remaining.fold(RESERVED_SPACE, u64::saturating_add)
     }
 
     pub(super) fn no_space_error(&self, needed: u64) -> Error {
@@ -110,44 +110,46 @@ impl Depot {
 
     /// Like [`Self::missing_blobs`], but fails if the missing blobs do not fit on the disk.
     pub(super) fn require_space(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
-        let (lacking, needed) = (self.missing_blobs(blobs), self.space_needed(blobs));
-        if lacking.is_empty() || self.free() >= needed { Ok(lacking) } else { Err(self.no_space_error(needed)) }
+        let (missing, needed) = (self.missing_blobs(blobs), self.space_needed(blobs));
+        if missing.is_empty() || self.free() >= needed { Ok(missing) } else { Err(self.no_space_error(needed)) }
     }
 
-    /// Like [`Self::require_space`], but frees space if necessary. It deletes the leftovers of unfinished pushes, and then
-    /// the previous generation if that is enough, because the next activation would drop it anyway.
+    /// Like [`Self::require_space`], but frees space if necessary: first the leftovers of unfinished pushes, then the
+    /// previous generation if that is enough, because the next activation would drop it anyway.
     pub(super) fn free_space(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
-        if let Ok(lacking) = self.require_space(blobs) {
-            return Ok(lacking);
+        if let Ok(missing) = self.require_space(blobs) {
+            return Ok(missing);
         }
         let _lock = self.lock()?;
         self.collect_garbage(blobs.keys().cloned().collect());
-        let (before, needed, free) = (self.only_in_previous(blobs), self.space_needed(blobs), self.free());
-        if free < needed && before.values().fold(free, |sum, size| sum.saturating_add(*size)) >= needed {
-            before.keys().for_each(|digest| drop(self.remove(digest)));
+        let (reclaimable, needed, free) = (self.only_in_previous(blobs), self.space_needed(blobs), self.free());
+        if free < needed && reclaimable.values().fold(free, |sum, size| sum.saturating_add(*size)) >= needed {
+            reclaimable.keys().for_each(|digest| drop(self.remove(digest)));
         }
         self.require_space(blobs)
     }
 
     /// The stored blobs that only the previous generation needs, excluding `wanted`.
     pub(super) fn only_in_previous(&self, wanted: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
-        let both = self.current().and_then(|now| self.needs(&now.previous?).ok().zip(self.needs(&now.content).ok()));
-        let ((mut before, served), uploaded) = both.zip(self.upload_blobs()).unwrap_or_default();
-        before.retain(|digest, size| {
+        let both = self
+            .current()
+            .and_then(|current| self.needs(&current.previous?).ok().zip(self.needs(&current.content).ok()));
+        let ((mut previous_blobs, served), uploaded) = both.zip(self.upload_blobs()).unwrap_or_default();
+        previous_blobs.retain(|digest, size| {
             let needed = served.contains_key(digest) || wanted.contains_key(digest) || uploaded.contains(digest);
             !needed && self.has(digest, *size)
         });
-        before
+        previous_blobs
     }
 
-    /// Appends bytes of a blob from offset `at`. Returns the stored length, and whether the blob is complete. Bytes for
-    /// another offset than its end are ignored, and the sender resumes from the returned length.
+    /// Appends bytes of a blob from `offset`. Returns the stored length, and whether the blob is complete. If `offset`
+    /// is not the stored length, the bytes are ignored, and the sender resumes from the returned length.
     pub(super) fn receive(
         &self,
         digest: &Digest,
         size: u64,
-        at: u64,
-        from: &mut dyn BufRead,
+        offset: u64,
+        reader: &mut dyn BufRead,
     ) -> Result<(u64, bool), Error> {
         let path = self.incoming().join(digest.hex());
         let failed = || Error::file("cannot write", &path);
@@ -160,8 +162,8 @@ impl Depot {
             return Ok((size, true));
         }
         let mut received = file.metadata().map_err(failed())?.len();
-        if received == at {
-            received += append(&mut from.take(size.saturating_sub(at)), &mut file).map_err(failed())?;
+        if received == offset {
+            received += append(&mut reader.take(size.saturating_sub(offset)), &mut file).map_err(failed())?;
         }
         if received < size {
             return Ok((received, false));
@@ -171,7 +173,7 @@ impl Depot {
 
     /// Moves a file into the store if it has this digest, and deletes it otherwise. Returns its size.
     pub(super) fn place(&self, file: &mut File, path: &Path, digest: &Digest) -> Result<u64, Error> {
-        let (failed, place) = (|| Error::file("cannot write", path), self.blob(digest));
+        let (failed, target) = (|| Error::file("cannot write", path), self.blob(digest));
         let (found, size) = file.rewind().and_then(|()| hash::digest_reader(file)).map_err(failed())?;
         if found != *digest {
             fs::remove_file(path).map_err(failed())?;
@@ -179,10 +181,10 @@ impl Depot {
         }
         file.set_permissions(Permissions::from_mode(0o644))
             .and_then(|()| file.sync_all())
-            .and_then(|()| place.parent().map_or(Ok(()), create_directory))
-            .and_then(|()| fs::rename(path, &place))
+            .and_then(|()| target.parent().map_or(Ok(()), create_directory))
+            .and_then(|()| fs::rename(path, &target))
             .map_err(failed())?;
-        // Free its page cache, so that the next blob does not evict that of other processes.
+        // Drop the blob from the page cache, so that transfers do not evict the pages of other processes.
         let _ = rustix::fs::fadvise(&*file, 0, None, rustix::fs::Advice::DontNeed);
         Ok(size)
     }

@@ -1,5 +1,5 @@
 //! The daemon of a bootstrap host. It lets the host serve only with the newest generation, scrubs its blobs, fetches
-//! damaged or missed ones from the peer, and updates the DNS record if the pair has one.
+//! damaged or missing ones from the peer, and updates the pair's DNS record if there is one.
 //!
 //! Each task has its own thread, so that a long copy does not delay a failover.
 
@@ -30,18 +30,18 @@ use super::{
 };
 
 const ROUND_INTERVAL: Duration = Duration::from_millis(400);
-/// How long the peer may fail before the name fails over.
+/// How long the peer may fail to serve before the DNS name fails over.
 const FAILOVER_DELAY: Duration = Duration::from_millis(1500);
 /// How long the peer may ignore TCP handshakes, which its kernel answers even under load and during a service restart.
 /// It is short, because clients also wait for the TTL.
 const UNRESPONSIVE_AFTER: Duration = Duration::from_millis(700);
-/// A lost packet costs one attempt.
+/// Short, so that a lost packet fails only one attempt.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_millis(200);
 /// How long a successful fetch from the peer is cached while its status is unchanged. The peer also probes itself.
 const PEER_CACHE_TTL: Duration = Duration::from_secs(3);
 /// How long a host waits after boot for another host to report the newest generation.
 const BOOT_GRACE_PERIOD: Duration = Duration::from_secs(30);
-/// How long a damaged host keeps the name while it fetches from the peer.
+/// How long a host with damaged blobs stays active while it fetches them from the peer.
 const REPAIR_GRACE_PERIOD: Duration = Duration::from_secs(15);
 /// The minimum interval between scans for changed or missing blobs.
 const SCAN_INTERVAL: Duration = Duration::from_secs(2);
@@ -49,10 +49,10 @@ const SCAN_INTERVAL: Duration = Duration::from_secs(2);
 const SCRUB_INTERVAL_S: i64 = 86_400;
 /// The longest time for which a push postpones a scrub.
 const MAX_SCRUB_DELAY_S: i64 = 600;
-/// Files in the depot: the start time of the last full scrub, and the selected active host.
+/// Files in the blob store: the start time of the last full scrub, and the selected active host.
 const SCRUBBED: &str = "scrubbed";
 const CHOICE: &str = "choice.json";
-/// In the depot: the revision that this host was found to lack.
+/// In the blob store: the revision that this host must reach before it serves again.
 const REQUIRED: &str = "required-revision.json";
 /// The maximum number of damaged items that are reported by name.
 const MAX_NAMED: usize = 6;
@@ -61,13 +61,13 @@ const MAX_NAMED: usize = 6;
 #[derive(Default)]
 struct SharedState {
     status: DaemonStatus,
-    /// The other host's generation, while it is the newer one.
+    /// The peer's generation, if it is newer.
     wanted: Option<Generation>,
-    /// The digest of its uploads.
+    /// The digest of the peer's upload list.
     peer_uploads: Option<Digest>,
-    /// Its [`Revision::uploads`].
+    /// The peer's [`Revision::uploads`].
     peer_count: u64,
-    /// Whether those have been compared with this host's since the daemon started.
+    /// Whether the two upload lists have been compared since the daemon started.
     uploads_compared: bool,
     /// Whether uploads that this host has lost are being copied.
     copying_uploads: bool,
@@ -79,7 +79,7 @@ struct SharedState {
 struct Timers {
     begun: Instant,
     peer_served: Option<Instant>,
-    /// The last successful fetch from the peer, and its status at that time.
+    /// The time of the last successful fetch from the peer, and its status then.
     fetched: Option<(Instant, PeerFacts)>,
     /// Since when this host has been damaged while the peer is intact.
     worse: Option<Instant>,
@@ -91,28 +91,25 @@ struct Daemon {
 }
 
 /// Runs until the binary is replaced. `serve_uploads` gets its own thread.
-///
-/// # Errors
-/// When the settings are missing, or the status cannot be published.
 pub fn run_daemon(serve_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     settings()?;
     let state = SharedState { status: status().unwrap_or_default(), ..SharedState::default() };
     let daemon: &Daemon = Box::leak(Box::new(Daemon { depot: Depot::at(DIRECTORY), state: Mutex::new(state) }));
-    let helpers = [Daemon::scrub, Daemon::repair, Daemon::probe_peer, Daemon::maintain_dns_record]
-        .map(|work| thread::spawn(move || work(daemon)));
+    let workers = [Daemon::scrub, Daemon::repair, Daemon::probe_peer, Daemon::maintain_dns_record]
+        .map(|task| thread::spawn(move || task(daemon)));
     let uploads =
         thread::spawn(move || serve_uploads().unwrap_or_else(|error| tracing::error!(%error, "cannot serve uploads")));
-    let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
-    let (started_as, mut since) =
-        (program(), Timers { begun: Instant::now(), peer_served: None, fetched: None, worse: None });
-    while program() == started_as && !helpers.iter().chain([&uploads]).any(thread::JoinHandle::is_finished) {
-        daemon.round(&settings()?, &mut since)?;
+    let binary_inode = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
+    let (initial_inode, mut timers) =
+        (binary_inode(), Timers { begun: Instant::now(), peer_served: None, fetched: None, worse: None });
+    while binary_inode() == initial_inode && !workers.iter().chain([&uploads]).any(thread::JoinHandle::is_finished) {
+        daemon.round(&settings()?, &mut timers)?;
         sleep(ROUND_INTERVAL);
     }
     Ok(())
 }
 
-/// A host's status, and whether it serves.
+/// The peer's status, and whether it serves.
 fn query_peer(
     settings: &Settings,
     address: IpAddr,
@@ -120,12 +117,12 @@ fn query_peer(
 ) -> Option<(PeerFacts, bool)> {
     let client = connect(&settings.service, address, PROBE_TIMEOUT);
     let last = fetched.take();
-    let seen = client.query_state().ok()?;
-    *fetched = last.filter(|(when, then)| when.elapsed() < PEER_CACHE_TTL && *then == seen);
-    if fetched.is_none() && client.check_serving(&seen).is_ok() {
-        *fetched = Some((Instant::now(), seen.clone()));
+    let facts = client.query_state().ok()?;
+    *fetched = last.filter(|(fetched_at, cached)| fetched_at.elapsed() < PEER_CACHE_TTL && *cached == facts);
+    if fetched.is_none() && client.check_serving(&facts).is_ok() {
+        *fetched = Some((Instant::now(), facts.clone()));
     }
-    Some((seen, fetched.is_some()))
+    Some((facts, fetched.is_some()))
 }
 
 impl Daemon {
@@ -134,14 +131,15 @@ impl Daemon {
     }
 
     fn round(&self, settings: &Settings, since: &mut Timers) -> Result<(), Error> {
-        let in_doubt = settings.peer.is_some() && (since.peer_served.is_none() || !self.state().status.peer_serves);
-        let (peer, answers) = thread::scope(|scope| {
-            let witnesses = settings.witnesses.iter().filter(|_| in_doubt);
+        let peer_in_doubt =
+            settings.peer.is_some() && (since.peer_served.is_none() || !self.state().status.peer_serves);
+        let (peer, responses) = thread::scope(|scope| {
+            let witnesses = settings.witnesses.iter().filter(|_| peer_in_doubt);
             let requests: Vec<_> = witnesses.map(|address| scope.spawn(|| witness::fetch(*address))).collect();
             let peer = settings.peer.as_ref().and_then(|peer| query_peer(settings, peer.address, &mut since.fetched));
             (peer, requests.into_iter().filter_map(|requests| requests.join().ok()).collect::<Vec<_>>())
         });
-        let reports: Vec<_> = answers.iter().flatten().copied().collect();
+        let reports: Vec<_> = responses.iter().flatten().copied().collect();
         let witnessed = reports.iter().map(|report| report.generation).max();
         let peer_serves = peer.as_ref().is_some_and(|(_, serves)| *serves);
         if peer_serves {
@@ -153,17 +151,18 @@ impl Daemon {
         let flag = runtime(SERVES);
         let alone = settings.peer.is_some() && peer.is_none() && witnessed.is_none();
         let unconfirmed = alone && newest > 0 && !flag.exists();
-        let unsure = unconfirmed && since.begun.elapsed() < BOOT_GRACE_PERIOD;
-        // A host that has missed a CA rotation may have missed pushes and uploads too, and no witness can report that.
-        let untrusted = unconfirmed && answers.contains(&Err(witness::NoReport::Untrusted));
+        let in_boot_grace = unconfirmed && since.begun.elapsed() < BOOT_GRACE_PERIOD;
+        // A host that has missed a CA rotation may have missed pushes and uploads too, but cannot verify any witness
+        // report.
+        let untrusted = unconfirmed && responses.contains(&Err(witness::NoReport::Untrusted));
         // A host that was restored from a snapshot can have the newest generation, but outdated tags.
-        let theirs = peer.as_ref().map(|seen| &seen.status);
-        let (own, replicated) = self.revisions(theirs, &reports);
-        let peer_count = theirs.map_or(0, |theirs| theirs.revision.uploads);
-        let withheld = read(runtime(WITHHELD)).or_else(|| revision::staleness(own, theirs, replicated));
+        let peer_status = peer.as_ref().map(|seen| &seen.status);
+        let (own, replicated) = self.revisions(peer_status, &reports);
+        let peer_count = peer_status.map_or(0, |peer_status| peer_status.revision.uploads);
+        let withheld = read(runtime(WITHHELD)).or_else(|| revision::staleness(own, peer_status, replicated));
         let withheld = withheld.or_else(|| untrusted.then(|| Note::new("bootstrap-witnesses-untrusted")));
-        let withheld = withheld.or_else(|| unsure.then(|| Note::new("bootstrap-unsure")));
-        // The lists also reveal what no revision has recorded, such as uploads of an earlier release.
+        let withheld = withheld.or_else(|| in_boot_grace.then(|| Note::new("bootstrap-unsure")));
+        // Comparing the lists also detects uploads that no revision has counted, such as those of an earlier release.
         let peer_uploads = peer.as_ref().and_then(|seen| seen.status.uploads.clone());
         let uploads = self.depot.uploads_digest();
         let unverified = !flag.exists() && !self.state().uploads_compared;
@@ -171,22 +170,22 @@ impl Daemon {
             peer_uploads.is_some() && peer_uploads != uploads && (unverified || self.state().copying_uploads);
         let defers = outdated && (peer_serves || since.begun.elapsed() < BOOT_GRACE_PERIOD);
         let withheld = withheld.or_else(|| defers.then(|| Note::new(UPLOADS_BEHIND)));
-        let peer_whole = peer_serves && peer.as_ref().is_some_and(|seen| seen.status.damaged_count == 0);
-        let worse = peer_whole && self.state().status.damaged_count > 0;
-        since.worse = worse.then(|| since.worse.unwrap_or_else(Instant::now));
+        let peer_is_intact = peer_serves && peer.as_ref().is_some_and(|seen| seen.status.damaged_count == 0);
+        let only_peer_is_intact = peer_is_intact && self.state().status.damaged_count > 0;
+        since.worse = only_peer_is_intact.then(|| since.worse.unwrap_or_else(Instant::now));
         let yields = since.worse.is_some_and(|since| since.elapsed() > REPAIR_GRACE_PERIOD);
         match (behind || withheld.is_some(), flag.exists()) {
             (true, true) => fs::remove_file(&flag).map_err(Error::file("cannot remove", &flag))?,
             (false, false) => publish(&flag, &true)?,
             _ => {}
         }
-        let overdue = in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > FAILOVER_DELAY;
-        let gone = self.state().peer_silent_since.is_some_and(|since| since.elapsed() > UNRESPONSIVE_AFTER);
-        let peer_lost = !peer_serves && (overdue || (gone && since.peer_served.is_some()));
+        let overdue = peer_in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > FAILOVER_DELAY;
+        let is_unresponsive = self.state().peer_silent_since.is_some_and(|since| since.elapsed() > UNRESPONSIVE_AFTER);
+        let peer_lost = !peer_serves && (overdue || (is_unresponsive && since.peer_served.is_some()));
         let choice = self.choose(settings, peer.and_then(|seen| seen.status.choice), peer_serves, peer_lost);
         let host = settings.me.host.clone();
         let on_standby = choice.host == host && host != settings.primary;
-        let now = {
+        let current_status = {
             let mut state = self.state();
             let (status, choice) = (state.status.clone(), Some(choice));
             *state = SharedState {
@@ -213,9 +212,9 @@ impl Daemon {
             };
             state.status.clone()
         };
-        if status().as_ref() != Some(&now) {
-            tracing::info!(newest, behind, peer_serves, on_standby, damaged = now.damaged_count);
-            publish(runtime(STATUS), &now)?;
+        if status().as_ref() != Some(&current_status) {
+            tracing::info!(newest, behind, peer_serves, on_standby, damaged = current_status.damaged_count);
+            publish(runtime(STATUS), &current_status)?;
         }
         Ok(())
     }
@@ -223,29 +222,28 @@ impl Daemon {
     /// The newest known generation number, and the peer's generation if it must still be fetched.
     fn compare(&self, peer: Option<&PeerFacts>, witnessed: Option<u64>) -> (u64, Option<Generation>) {
         let own = self.depot.current();
-        let newer = |theirs: &Generation| own.as_ref().is_none_or(|own| theirs.rank() > own.rank());
+        let newer = |other: &Generation| own.as_ref().is_none_or(|own| other.rank() > own.rank());
         // The second host of a push has the generation staged, and must keep serving between the two activations.
-        let followed =
-            |theirs: &Generation| self.depot.is_staged(theirs) && repair::follow(&self.depot, theirs).is_ok();
-        let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|theirs| newer(theirs) && !followed(theirs));
-        let heard = peer.map(|seen| seen.generation_number().max(seen.status.newest)).max(witnessed).unwrap_or(0);
+        let followed = |other: &Generation| self.depot.is_staged(other) && repair::follow(&self.depot, other).is_ok();
+        let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|other| newer(other) && !followed(other));
+        let reported = peer.map(|seen| seen.generation_number().max(seen.status.newest)).max(witnessed).unwrap_or(0);
         // Also use the value in memory, because a full disk may have prevented recording it.
-        let (known, heard) = (newest(), heard.max(self.state().status.newest));
-        if heard > known {
-            let _ = publish(self.depot.root.join(NEWEST), &heard);
+        let (known, reported) = (newest(), reported.max(self.state().status.newest));
+        if reported > known {
+            let _ = publish(self.depot.root.join(NEWEST), &reported);
         }
-        (heard.max(known), wanted)
+        (reported.max(known), wanted)
     }
 
-    /// This host's revision, and the highest that both hosts have reached. Call it after the other hosts have responded,
-    /// or their reports could be ahead of this host's reading.
+    /// This host's revision, and the highest that both hosts have reached. Call it after the other hosts have
+    /// responded, or their reports could be newer than the local revision that was read.
     fn revisions(&self, peer: Option<&DaemonStatus>, reports: &[witness::Report]) -> (Revision, Revision) {
         let (own, path) = (self.depot.revision(), self.depot.root.join(REQUIRED));
         let required: Revision = read(&path).unwrap_or_default();
         let known = required.max(self.state().status.replicated);
         let recorded = reports.iter().map(|report| report.replicated).fold(known, Revision::max);
         let replicated = revision::replicated(own, peer, recorded);
-        // The host must stay out of service after a reboot, when the hosts with the evidence may be offline.
+        // Persist it: the host must stay out of service after a reboot, when the peer and witnesses may be offline.
         if replicated > own.max(required) {
             let _ = publish(&path, &replicated);
         }
@@ -255,14 +253,14 @@ impl Daemon {
     fn choose(
         &self,
         settings: &Settings,
-        theirs: Option<ActiveSelection>,
+        peer_selection: Option<ActiveSelection>,
         peer_serves: bool,
         peer_lost: bool,
     ) -> ActiveSelection {
         let (path, me) = (self.depot.root.join(CHOICE), settings.me.host.as_str());
         let peer = settings.peer.as_ref().map(|peer| peer.host.as_str());
         let stored = read::<ActiveSelection>(&path);
-        let all = [stored.clone(), self.state().status.choice.clone(), theirs].into_iter().flatten();
+        let all = [stored.clone(), self.state().status.choice.clone(), peer_selection].into_iter().flatten();
         let known = all.filter(|choice| choice.host == me || Some(choice.host.as_str()) == peer).max();
         let known = known.unwrap_or_else(|| ActiveSelection { since_ms: 0, host: settings.primary.clone() });
         let choice = match settings.front {
@@ -305,8 +303,9 @@ impl Daemon {
                 sleep(SCAN_INTERVAL);
                 continue;
             }
-            let begun = Instant::now();
-            // Use a quarter of the time, so that clients do not notice. File timestamps can lag the clock by a tick.
+            let started = Instant::now();
+            // Throttle to a quarter of the time, so that clients are not slowed. File timestamps can lag the clock by a
+            // tick.
             let passed = scrub::pass(&self.depot, (!due).then_some(last_scan_s - 1), |took| sleep(3 * took));
             last_scan_s = now_s;
             self.depot.remove_expired(SystemTime::now());
@@ -314,7 +313,7 @@ impl Daemon {
                 full_scrub_s = now_s;
                 let _ = publish(&path, &full_scrub_s);
             }
-            sleep((20 * begun.elapsed()).clamp(SCAN_INTERVAL, 10 * SCAN_INTERVAL));
+            sleep((20 * started.elapsed()).clamp(SCAN_INTERVAL, 10 * SCAN_INTERVAL));
         }
     }
 
@@ -334,26 +333,26 @@ impl Daemon {
     /// Merges the peer's uploads if they have changed, or if the local list is lost.
     fn follow_uploads(&self, settings: &Settings, damaged: bool, seen: &mut Option<Digest>) -> Result<(), Error> {
         let peer_count = self.state().peer_count;
-        let (theirs, own) = (self.state().peer_uploads.clone(), self.depot.uploads_digest());
+        let (peer_digest, own) = (self.state().peer_uploads.clone(), self.depot.uploads_digest());
         let is_lost = || own.is_none() || (damaged && self.depot.uploads().is_none());
         let lags = peer_count > self.depot.revision().uploads;
-        if lags || (theirs.is_some() && ((theirs != *seen && theirs != own) || is_lost())) {
+        if lags || (peer_digest.is_some() && ((peer_digest != *seen && peer_digest != own) || is_lost())) {
             let merged = repair::merge_peer_uploads(&self.depot, settings, || self.state().copying_uploads = true);
             self.state().copying_uploads &= merged.is_err();
             merged?;
             self.depot.adopt_uploads_count(peer_count)?;
             self.state().uploads_compared = true;
-            *seen = theirs;
+            *seen = peer_digest;
         }
-        let lacking = damaged.then(|| self.depot.uploads().unwrap_or_default().catalogue().sizes);
-        lacking.map_or(Ok(()), |blobs| repair::fetch(&self.depot, settings, &blobs))
+        let needed = damaged.then(|| self.depot.uploads().unwrap_or_default().catalogue().sizes);
+        needed.map_or(Ok(()), |blobs| repair::fetch(&self.depot, settings, &blobs))
     }
 
     fn repair(&self) {
         let mut seen = None;
         while let Ok(settings) = settings() {
-            let begun = Instant::now();
-            let (damaged, looking) = (self.count_damage(), begun.elapsed());
+            let started = Instant::now();
+            let (damaged, scan_time) = (self.count_damage(), started.elapsed());
             let wanted = self.state().wanted.clone();
             let repaired = match (&wanted, self.depot.current()) {
                 (Some(wanted), _) => repair::catch_up(&self.depot, &settings, wanted),
@@ -363,26 +362,26 @@ impl Daemon {
             let repaired = repaired.and(self.follow_uploads(&settings, damaged, &mut seen));
             let succeeded = repaired.is_ok();
             self.state().status.unmended = repaired.err().map(|error| error.note());
-            if let Some(before) = wanted.and_then(|wanted| wanted.previous).filter(|_| succeeded) {
+            if let Some(previous) = wanted.and_then(|wanted| wanted.previous).filter(|_| succeeded) {
                 // Fetch the rollback generation, if there is space and the peer still has it.
-                let _ = repair::complete(&self.depot, &settings, &before);
+                let _ = repair::complete(&self.depot, &settings, &previous);
             }
-            sleep(if succeeded { ROUND_INTERVAL } else { SCAN_INTERVAL }.max(20 * looking));
+            sleep(if succeeded { ROUND_INTERVAL } else { SCAN_INTERVAL }.max(20 * scan_time));
         }
     }
 
-    /// Separate from the rounds, in which a request to a lost host takes a second.
+    /// Separate from the main loop, in which a request to a lost host takes a second.
     fn probe_peer(&self) {
         while let Ok(Settings { service, peer, front, .. }) = settings() {
-            let begun = Instant::now();
+            let started = Instant::now();
             let failure = peer.filter(|_| matches!(front, Front::Dns { .. })).and_then(|peer| {
                 TcpStream::connect_timeout(&SocketAddr::new(peer.address, service.port), HANDSHAKE_TIMEOUT).err()
             });
             let unanswered = failure.is_some_and(|error| error.kind() != ErrorKind::ConnectionRefused);
             let mut state = self.state();
-            state.peer_silent_since = unanswered.then(|| state.peer_silent_since.unwrap_or(begun));
+            state.peer_silent_since = unanswered.then(|| state.peer_silent_since.unwrap_or(started));
             drop(state);
-            sleep(HANDSHAKE_TIMEOUT.saturating_sub(begun.elapsed()));
+            sleep(HANDSHAKE_TIMEOUT.saturating_sub(started.elapsed()));
         }
     }
 
@@ -390,20 +389,25 @@ impl Daemon {
         let mut last: Option<(IpAddr, Instant)> = None;
         while let Ok(Settings { service, me, peer, front, .. }) = settings() {
             let chosen = self.state().status.choice.clone();
-            let to = chosen.and_then(|choice| [Some(me), peer].into_iter().flatten().find(|m| m.host == choice.host));
-            let due = |to: &IpAddr| last.is_none_or(|(was, when)| was != *to || when.elapsed() > SCAN_INTERVAL);
-            match (front, to.map(|member| member.address).filter(due)) {
-                (Front::Dns { server, ttl_s, key }, Some(to)) => {
-                    if last.is_none_or(|(was, _)| was != to) {
-                        name::save_for_bind(to);
+            let target =
+                chosen.and_then(|choice| [Some(me), peer].into_iter().flatten().find(|m| m.host == choice.host));
+            let due = |target: &IpAddr| {
+                last.is_none_or(|(last_target, updated_at)| {
+                    last_target != *target || updated_at.elapsed() > SCAN_INTERVAL
+                })
+            };
+            match (front, target.map(|member| member.address).filter(due)) {
+                (Front::Dns { server, ttl_s, key }, Some(target)) => {
+                    if last.is_none_or(|(last_target, _)| last_target != target) {
+                        name::save_for_bind(target);
                     }
                     // Retry once, because the peer's daemon may have made the same update concurrently.
-                    let point = || name::update_record(&service.name, to, server, (ttl_s, &key));
+                    let update = || name::update_record(&service.name, target, server, (ttl_s, &key));
                     let note =
                         Note::new(wire::code::BOOTSTRAP_UNPOINTED).with("name", &service.name).with("server", server);
-                    let unpointed = point().or_else(|_| point()).err().map(|error| note.with("error", error));
-                    self.state().status.unpointed = unpointed;
-                    last = Some((to, Instant::now()));
+                    let dns_error = update().or_else(|_| update()).err().map(|error| note.with("error", error));
+                    self.state().status.unpointed = dns_error;
+                    last = Some((target, Instant::now()));
                 }
                 (Front::Dns { .. }, None) => {}
                 _ => self.state().status.unpointed = None,

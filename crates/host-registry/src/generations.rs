@@ -56,7 +56,6 @@ impl Depot {
         Ok(catalogue)
     }
 
-    /// All blobs of `content`, with their sizes.
     pub(super) fn needs(&self, content: &Content) -> Result<BTreeMap<Digest, u64>, Error> {
         let mut blobs = self.catalogue(&content.catalogue)?.sizes;
         blobs.insert(content.catalogue.clone(), content.catalogue_size);
@@ -86,8 +85,8 @@ impl Depot {
 
     fn link(&self, generation: &Generation, directory: &Path) -> Result<(), Error> {
         let catalogue = self.catalogue(&generation.content.catalogue)?;
-        let before = generation.previous.as_ref().and_then(|content| self.catalogue(&content.catalogue).ok());
-        tree::create(self, directory, &catalogue, before.as_ref()).map_err(Error::file("cannot write", directory))
+        let previous = generation.previous.as_ref().and_then(|content| self.catalogue(&content.catalogue).ok());
+        tree::create(self, directory, &catalogue, previous.as_ref()).map_err(Error::file("cannot write", directory))
     }
 
     /// Applies changed uploads to a generation, which may already be served.
@@ -122,19 +121,19 @@ impl Depot {
         if self.is_staged(generation) {
             return self.link(generation, &self.directory(generation));
         }
-        let (new, place) = (self.generations().join("new"), self.directory(generation));
+        let (new, target) = (self.generations().join("new"), self.directory(generation));
         let _ = fs::remove_dir_all(&new);
-        let made =
+        let staged =
             self.link(generation, &new).and_then(|()| publish(new.join(GENERATION), generation)).and_then(|()| {
-                let _ = fs::remove_dir_all(&place);
+                let _ = fs::remove_dir_all(&target);
                 // Sync all links before the directory counts as staged.
                 let synced = rustix::fs::syncfs(&lock).map_err(std::io::Error::from);
-                synced.and_then(|()| fs::rename(&new, &place)).map_err(Error::file("cannot write", &place))
+                synced.and_then(|()| fs::rename(&new, &target)).map_err(Error::file("cannot write", &target))
             });
-        if made.is_err() {
+        if staged.is_err() {
             let _ = fs::remove_dir_all(&new);
         }
-        made
+        staged
     }
 
     /// Activates a staged generation, if it `follows` the current one.

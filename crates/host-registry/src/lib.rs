@@ -30,11 +30,11 @@ use wire::{Note, STATE_DIR};
 pub use blobs::Depot;
 pub use probe::probe;
 
-/// In [`STATE_DIR`] of any host, and in the depot: the newest known generation.
+/// In [`STATE_DIR`] of any host, and in the blob store: the newest known generation.
 const NEWEST: &str = "bootstrap-generation";
 /// In [`RUNTIME`]: the host to which the operator has requested a switchover.
 const SWITCHOVER: &str = "order";
-/// In [`RUNTIME`]: why nothing is served until the next boot.
+/// In [`RUNTIME`]: the reason why this host does not serve until the next boot.
 const WITHHELD: &str = "withheld";
 /// A switchover request expires, in case the operator's command was interrupted.
 const SWITCHOVER_TTL: Duration = Duration::from_secs(20);
@@ -48,8 +48,8 @@ fn settings() -> Result<Settings, Error> {
 }
 
 /// A client that trusts this host's CA.
-fn connect(service: &Service, address: IpAddr, limit: Duration) -> Client {
-    Client::new(service, address, &fs::read(AUTHORITY).unwrap_or_default(), limit)
+fn connect(service: &Service, address: IpAddr, timeout: Duration) -> Client {
+    Client::new(service, address, &fs::read(AUTHORITY).unwrap_or_default(), timeout)
 }
 
 fn status() -> Option<DaemonStatus> {
@@ -58,11 +58,11 @@ fn status() -> Option<DaemonStatus> {
 
 /// The newest generation that this host knows of, from a push, from its daemon or as a witness.
 fn newest() -> u64 {
-    let noted = [STATE_DIR, DIRECTORY].into_iter().filter_map(|place| read(Path::new(place).join(NEWEST)));
-    noted.fold(witness::recorded().generation, u64::max)
+    let recorded = [STATE_DIR, DIRECTORY].into_iter().filter_map(|directory| read(Path::new(directory).join(NEWEST)));
+    recorded.fold(witness::recorded().generation, u64::max)
 }
 
-/// Makes the daemon take this host out of service.
+/// Records the reason for the daemon, which then stops serving. Returns it.
 fn withhold(why: Note) -> Note {
     let _ = publish(runtime(WITHHELD), &why);
     why
@@ -79,35 +79,35 @@ pub fn data() -> Option<&'static str> {
 }
 
 pub fn answer(request: BootstrapRequest) -> Result<BootstrapReply, Error> {
-    let depot = Depot::at(DIRECTORY);
+    let store = Depot::at(DIRECTORY);
     if !matches!(request, BootstrapRequest::Look | BootstrapRequest::Pushed(_)) {
         settings()?;
     }
     match request {
         BootstrapRequest::Look => {
-            let uploads = depot.uploads().unwrap_or_default().catalogue();
+            let uploads = store.uploads().unwrap_or_default().catalogue();
             let manifests = uploads.images.keys().filter(|name| name.contains('@')).count();
             let uploaded = (manifests, uploads.sizes.values().sum());
             let withheld = status().and_then(|status| status.withheld);
             let misses_uploads = withheld.is_some_and(|why| why.code == revision::UPLOADS_MISSING);
-            let generation = depot.current().map(Box::new);
+            let generation = store.current().map(Box::new);
             return Ok(BootstrapReply::Holding { generation, newest: newest(), uploaded, misses_uploads });
         }
-        BootstrapRequest::Catalogue(digest) => return depot.catalogue(&digest).map(BootstrapReply::Catalogue),
-        BootstrapRequest::Uploads => return depot.require_uploads().map(BootstrapReply::Uploads),
-        BootstrapRequest::Lacks(blobs) => return depot.free_space(&blobs).map(BootstrapReply::Lacking),
+        BootstrapRequest::Catalogue(digest) => return store.catalogue(&digest).map(BootstrapReply::Catalogue),
+        BootstrapRequest::Uploads => return store.require_uploads().map(BootstrapReply::Uploads),
+        BootstrapRequest::Lacks(blobs) => return store.free_space(&blobs).map(BootstrapReply::Lacking),
         BootstrapRequest::Put { digest, size, at, data } => {
-            let (bytes, whole) = depot.receive(&digest, size, at, &mut data.as_slice())?;
+            let (bytes, whole) = store.receive(&digest, size, at, &mut data.as_slice())?;
             return Ok(BootstrapReply::Has { bytes, whole });
         }
         BootstrapRequest::Verify => {
-            scrub::pass(&depot, None, |_| ()).map_err(|why| Error::Noted(withhold(why)))?;
-            return Ok(BootstrapReply::Damaged(depot.damaged()));
+            scrub::pass(&store, None, |_| ()).map_err(|why| Error::Noted(withhold(why)))?;
+            return Ok(BootstrapReply::Damaged(store.damaged()));
         }
-        BootstrapRequest::Borrow(blobs) => repair::fetch_with_space(&depot, &settings()?, &blobs)?,
-        BootstrapRequest::Stage(generation) => depot.stage(&generation)?,
+        BootstrapRequest::Borrow(blobs) => repair::fetch_with_space(&store, &settings()?, &blobs)?,
+        BootstrapRequest::Stage(generation) => store.stage(&generation)?,
         BootstrapRequest::Flip(generation) => {
-            depot.activate(&generation, |current| generation.number > current.number)?
+            store.activate(&generation, |current| generation.number > current.number)?
         }
         BootstrapRequest::Pushed(number) => publish(Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
         BootstrapRequest::Order(host) => publish(runtime(SWITCHOVER), &host)?,

@@ -1,7 +1,7 @@
-//! Chooses the host to which the pair's name points, and updates its DNS record.
+//! Selects the host to which the pair's DNS name points, and updates its record.
 //!
-//! No quorum is needed. Both hosts serve the same content read-only, so two active hosts do no harm, and a host that is
-//! behind serves nothing.
+//! No quorum is needed. Both hosts serve the same content read-only, so two active hosts are harmless, and an outdated
+//! host serves nothing.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -30,7 +30,7 @@ pub(super) struct Round<'a> {
     pub now_ms: i64,
 }
 
-/// The selected host after a round. It stays with a host that serves: only the operator fails back.
+/// The active host after a round. A serving host stays active: only the operator fails back.
 pub(super) fn choose(known: ActiveSelection, round: Round<'_>) -> ActiveSelection {
     let to_me = round.serves && (round.peer_lost || round.switchover == Some(round.me));
     let to_peer = round.peer_serves && (!round.serves || round.switchover == round.peer);
@@ -55,41 +55,53 @@ fn record_type(address: IpAddr) -> &'static str {
 }
 
 /// Saves the record, so that a BIND starting on this host does not return the primary's address after a failover.
-pub(super) fn save_for_bind(to: IpAddr) {
-    let _ = replace(&runtime(RECORD), format!("@ {} {to}\n", record_type(to)).as_bytes(), 0o644);
+pub(super) fn save_for_bind(address: IpAddr) {
+    let _ = replace(&runtime(RECORD), format!("@ {} {address}\n", record_type(address)).as_bytes(), 0o644);
 }
 
 /// Updates the record if it is wrong. The update fails if the record has changed since it was read.
-pub(super) fn update_record(name: &str, to: IpAddr, server: IpAddr, (ttl_s, key): (u32, &str)) -> Result<(), String> {
+pub(super) fn update_record(
+    name: &str,
+    address: IpAddr,
+    server: IpAddr,
+    (ttl_s, key): (u32, &str),
+) -> Result<(), String> {
     let stdout_of = |output: command::Output| match output.success {
         true => Ok(output.stdout),
         false => Err(net::sanitize_line(&(output.stderr + &output.stdout))),
     };
-    let question =
-        ["+short", "+norecurse", "+tries=1", "+time=1", &format!("@{server}"), &format!("{name}."), record_type(to)];
-    let found = stdout_of(command::run("dig", &question, COMMAND_TIMEOUT).map_err(|error| error.to_string())?)?;
+    let dig_args = [
+        "+short",
+        "+norecurse",
+        "+tries=1",
+        "+time=1",
+        &format!("@{server}"),
+        &format!("{name}."),
+        record_type(address),
+    ];
+    let found = stdout_of(command::run("dig", &dig_args, COMMAND_TIMEOUT).map_err(|error| error.to_string())?)?;
     let found: BTreeSet<IpAddr> = found.lines().filter_map(|line| line.parse().ok()).collect();
-    if found == BTreeSet::from([to]) {
+    if found == BTreeSet::from([address]) {
         return Ok(());
     }
-    let (program, script) =
-        (["nsupdate", "-t", "3", "-k", key].map(str::to_owned), nsupdate_script(name, &found, to, server, ttl_s));
+    let (argv, script) =
+        (["nsupdate", "-t", "3", "-k", key].map(str::to_owned), nsupdate_script(name, &found, address, server, ttl_s));
     stdout_of(
-        command::run_argv(&program, Some(&Secret::new(script)), COMMAND_TIMEOUT).map_err(|error| error.to_string())?,
+        command::run_argv(&argv, Some(&Secret::new(script)), COMMAND_TIMEOUT).map_err(|error| error.to_string())?,
     )?;
-    tracing::info!(name, %to, "updated the DNS record");
+    tracing::info!(name, to = %address, "updated the DNS record");
     Ok(())
 }
 
-fn nsupdate_script(name: &str, found: &BTreeSet<IpAddr>, to: IpAddr, server: IpAddr, ttl_s: u32) -> String {
-    let (mut script, kind) = (format!("server {server}\n"), record_type(to));
+fn nsupdate_script(name: &str, found: &BTreeSet<IpAddr>, target: IpAddr, server: IpAddr, ttl_s: u32) -> String {
+    let (mut script, kind) = (format!("server {server}\n"), record_type(target));
     if found.is_empty() {
         let _ = writeln!(script, "prereq nxrrset {name}. {kind}");
     }
     for address in found {
         let _ = writeln!(script, "prereq yxrrset {name}. {kind} {address}");
     }
-    script + &format!("update delete {name}. {kind}\nupdate add {name}. {ttl_s} {kind} {to}\nsend\n")
+    script + &format!("update delete {name}. {kind}\nupdate add {name}. {ttl_s} {kind} {target}\nsend\n")
 }
 
 #[cfg(test)]
@@ -107,7 +119,7 @@ mod tests {
     };
 
     #[test]
-    fn the_name_fails_over_to_a_serving_host_and_does_not_fail_back() {
+    fn dns_name_fails_over_to_a_serving_host_and_does_not_fail_back() {
         let lost = Round { peer_serves: false, peer_lost: true, ..HEALTHY };
         for (before, round, after) in [
             ("a", HEALTHY, "a"),
@@ -124,7 +136,7 @@ mod tests {
             let known = ActiveSelection { since_ms: 9, host: before.to_owned() };
             let chosen = choose(known.clone(), round);
             assert_eq!(chosen.host, after, "{before} {round:?}");
-            assert!(chosen >= known, "by a clock that is behind");
+            assert!(chosen >= known, "the selection must not get older if the clock is behind");
         }
     }
 

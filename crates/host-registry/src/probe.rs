@@ -25,10 +25,10 @@ pub fn probe(check: &Check) -> ProbeResult {
     match check {
         Check::Serves { service, address } => serves(service, *address),
         Check::Started { service, address } => match serves(service, *address) {
-            seen if seen.note.as_ref().is_some_and(|note| CATCHING_UP.contains(&note.code.as_str())) => {
+            result if result.note.as_ref().is_some_and(|note| CATCHING_UP.contains(&note.code.as_str())) => {
                 ProbeResult::good()
             }
-            seen => seen,
+            result => result,
         },
         Check::ByName { service, by_dns, resolvers } => probe_by_name(service, *by_dns, resolvers),
         Check::Whole => {
@@ -60,38 +60,38 @@ fn probe_by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> Probe
             if resolvers.is_empty() { Note::new("bootstrap-unresolved") } else { Note::new("bootstrap-unasked") };
         return ProbeResult::bad(note.with("name", &service.name).with("resolvers", listed(resolvers)));
     };
-    let mut seen = serves(service, found.ip());
+    let mut result = serves(service, found.ip());
     let [resolv_conf, upstream] =
         [RESOLV_CONF, RESOLVED_UPSTREAM].map(|path| std::fs::read_to_string(path).unwrap_or_default());
     let in_use = effective(&resolv_conf, &upstream);
     let missing: Vec<_> = resolvers.iter().filter(|resolver| !in_use.contains(resolver)).copied().collect();
     if by_dns && names::is_listed(&service.name) {
-        seen.note = Some(Note::new("platform-name-pinned").with("name", &service.name));
-    } else if seen.ok && !missing.is_empty() && missing.len() < resolvers.len() {
-        seen.note = Some(Note::new("bootstrap-one-resolver").with("missing", listed(&missing)));
+        result.note = Some(Note::new("platform-name-pinned").with("name", &service.name));
+    } else if result.ok && !missing.is_empty() && missing.len() < resolvers.len() {
+        result.note = Some(Note::new("bootstrap-one-resolver").with("missing", listed(&missing)));
     } else if let [only] = in_use[..]
-        && seen.ok
+        && result.ok
         && by_dns
         // A local resolver forwards queries, and a single bootstrap host has no peer to list.
         && !only.is_loopback()
         && !resolvers.contains(&only)
     {
-        seen.note = Some(Note::new("bootstrap-only-resolver").with("resolver", only));
+        result.note = Some(Note::new("bootstrap-only-resolver").with("resolver", only));
     }
     let servers: Vec<_> =
         direct(&resolv_conf).into_iter().map(|resolver| SocketAddr::new(resolver, dns::PORT)).collect();
-    let nameless = seen.ok
+    let lacks_reverse_dns = result.ok
         && by_dns
         && !servers.is_empty()
         && dns::reverse_lookup(&servers, found.ip(), REVERSE_LOOKUP_TIMEOUT).is_none();
-    if nameless { seen.reading(NO_REVERSE_DNS, found.ip()) } else { seen }
+    if lacks_reverse_dns { result.reading(NO_REVERSE_DNS, found.ip()) } else { result }
 }
 
 fn probe_integrity(status: &DaemonStatus) -> ProbeResult {
     let damaged = Note::new("bootstrap-damaged")
         .with("count", status.damaged_count)
         .with("names", abbreviated_list(&status.damaged));
-    let seen = match (status.damaged_count > 0, &status.unmended, &status.unpointed) {
+    let result = match (status.damaged_count > 0, &status.unmended, &status.unpointed) {
         (true, Some(why), _) => {
             ProbeResult::bad(Note::new("bootstrap-unmended").with_note("what", &damaged).with_note("why", why))
         }
@@ -102,7 +102,7 @@ fn probe_integrity(status: &DaemonStatus) -> ProbeResult {
     };
     let since = status.choice.as_ref().filter(|_| status.on_standby).map(|choice| choice.since_ms);
     let seconds = since.map_or(0, |since| ((now_ms() - since) / 1000).max(1));
-    host_system::transfer::report(seen, Kind::RegistrySync)
+    host_system::transfer::report(result, Kind::RegistrySync)
         .reading(DAMAGED, status.damaged_count)
         .reading(ON_STANDBY, seconds)
 }

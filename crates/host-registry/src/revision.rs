@@ -1,7 +1,7 @@
 //! Decides whether a host has lost uploads, as after a snapshot restore.
 //!
-//! A host's [`Revision`] never decreases, unless its disk is rolled back. Only a revision that both hosts have reached is
-//! held against either of them, so a crash in the middle of an upload does not look like a rollback.
+//! A host's [`Revision`] never decreases, unless its disk is rolled back. A host is compared only with a revision that
+//! both hosts have reached, so a crash during an upload does not look like a rollback.
 
 use wire::Note;
 use wire::registry::{DaemonStatus, Revision};
@@ -31,9 +31,9 @@ mod tests {
     }
 
     #[test]
-    fn only_a_host_below_a_revision_that_both_had_stops_serving() {
+    fn only_a_host_below_the_replicated_revision_stops_serving() {
         let (behind, missing) = (Some(UPLOADS_BEHIND), Some(UPLOADS_MISSING));
-        // The peer is its own revision and the replicated one that it reports.
+        // The peer's column has its own revision and the replicated revision that it reports.
         let cases = [
             ("current and alone", (1, 5), None, (1, 5), (1, 5), None),
             ("the witness missed uploads", (1, 5), None, (1, 2), (1, 2), None),

@@ -1,4 +1,4 @@
-//! Lays out a catalogue for the servers: the registry's storage tree, and a directory for nginx. Both link to blobs.
+//! Creates a catalogue's directory trees: the registry's storage tree, and a directory for nginx. Both link to blobs.
 
 use std::collections::BTreeSet;
 use std::fs::{self, Permissions};
@@ -16,18 +16,18 @@ const TAGS: &str = "_manifests/tags";
 
 /// Creates the tree. Correct links are not touched.
 pub(super) fn create(
-    depot: &Depot,
+    store: &Depot,
     directory: &Path,
     catalogue: &Catalogue,
-    before: Option<&Catalogue>,
+    previous: Option<&Catalogue>,
 ) -> io::Result<()> {
     let (www, registry) = (directory.join("www"), directory.join(REGISTRY));
     let repositories = registry.join("repositories");
     blobs::create_directory(&www)?;
     blobs::create_directory(&repositories)?;
-    ensure_symlink(&registry.join("blobs"), &depot.blobs())?;
+    ensure_symlink(&registry.join("blobs"), &store.blobs())?;
     for (path, digest) in &catalogue.files {
-        ensure_symlink(&www.join(path), &depot.blob(digest))?;
+        ensure_symlink(&www.join(path), &store.blob(digest))?;
     }
     let mut known = BTreeSet::new();
     for (name, image) in &catalogue.images {
@@ -35,8 +35,9 @@ pub(super) fn create(
         link_by_name(&repositories, name, image)?;
     }
     // A pull that resolved its tag just before the activation must still get the rest of that image.
-    let former = before.iter().flat_map(|before| &before.images).map(|(name, image)| (Image::split(name).0, image));
-    former
+    let previous_images =
+        previous.iter().flat_map(|previous| &previous.images).map(|(name, image)| (Image::split(name).0, image));
+    previous_images
         .filter(|(name, _)| known.contains(name))
         .try_for_each(|(name, image)| link_by_digest(&repositories.join(name), image))
 }
@@ -49,28 +50,28 @@ pub(super) fn link_uploads(
     changes: &Uploads,
 ) -> io::Result<()> {
     let repositories = directory.join(REGISTRY).join("repositories");
-    let images = bundle.images.iter().chain(uploads.live().map(|(name, is)| (name, &is.image)));
+    let images = bundle.images.iter().chain(uploads.live().map(|(name, uploaded)| (name, &uploaded.image)));
     let manifests =
         images.flat_map(|(name, image)| image.manifests().map(|digest| (Image::split(name).0, digest.hex())));
     let needed: BTreeSet<_> = manifests.collect();
     for (name, upload) in changes.0.iter().filter(|(name, _)| !bundle.images.contains_key(*name)) {
         let (repository, hex) = (Image::split(name).0, name.rsplit(':').next().unwrap_or_default());
         let is_empty = needed.range((repository, "")..).next().is_none_or(|(next, _)| *next != repository);
-        let gone = match (&upload.is, Image::split(name).1) {
-            (Some(is), _) => link_by_name(&repositories, name, &is.image).map(|()| vec![])?,
-            // Other repositories may be nested in it.
+        let obsolete = match (&upload.is, Image::split(name).1) {
+            (Some(uploaded), _) => link_by_name(&repositories, name, &uploaded.image).map(|()| vec![])?,
+            // Keep the repository's directory: other repositories may be nested in it.
             (None, _) if is_empty => vec!["_manifests".into(), "_layers".into()],
             (None, Some(tag)) => vec![Path::new(TAGS).join(tag)],
             (None, None) if needed.contains(&(repository, hex)) => vec![],
             (None, None) => vec![Path::new(REVISIONS).join(hex)],
         };
-        let gone = gone.into_iter().map(|gone| repositories.join(repository).join(gone));
-        gone.filter(|path| path.exists()).try_for_each(fs::remove_dir_all)?;
+        let obsolete = obsolete.into_iter().map(|obsolete| repositories.join(repository).join(obsolete));
+        obsolete.filter(|path| path.exists()).try_for_each(fs::remove_dir_all)?;
     }
     Ok(())
 }
 
-/// Links the tag last, so that a client which finds it finds the whole image.
+/// Links the tag last, so that a visible tag always refers to a complete image.
 fn link_by_name(repositories: &Path, name: &str, image: &Image) -> io::Result<()> {
     let (repository, tag) = Image::split(name);
     let repository = repositories.join(repository);
@@ -85,13 +86,13 @@ fn link_by_digest(repository: &Path, image: &Image) -> io::Result<()> {
     layers.chain(manifests).try_for_each(|(kind, digest)| link(&repository.join(kind).join(digest.hex()), digest))
 }
 
-fn ensure_symlink(path: &Path, to: &Path) -> io::Result<()> {
-    if fs::read_link(path).is_ok_and(|found| found == to) {
+fn ensure_symlink(path: &Path, target: &Path) -> io::Result<()> {
+    if fs::read_link(path).is_ok_and(|found| found == target) {
         return Ok(());
     }
     path.parent().map_or(Ok(()), blobs::create_directory)?;
     let _ = fs::remove_file(path);
-    symlink(to, path)
+    symlink(target, path)
 }
 
 fn link(directory: &Path, digest: &Digest) -> io::Result<()> {
@@ -100,7 +101,7 @@ fn link(directory: &Path, digest: &Digest) -> io::Result<()> {
         return Ok(());
     }
     blobs::create_directory(directory)?;
-    // The registry may be reading it.
+    // Replace atomically, because the registry may be reading the file.
     let new = atomic_file::Replacement::with_content(&path, digest.to_string().as_bytes(), 0o644)?;
     new.file().set_permissions(Permissions::from_mode(0o644))?;
     // A generation has many links, so its filesystem is synced once for all of them.

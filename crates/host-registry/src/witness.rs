@@ -1,4 +1,4 @@
-//! Witnesses: other cluster hosts that record how far the pair has advanced, for a bootstrap host whose peer is offline.
+//! Witnesses: other cluster hosts that record the pair's latest revision, for a bootstrap host whose peer is offline.
 //!
 //! A witness polls the pair over TLS, so it accepts no writes and no upload waits for it. Its agent signs the report.
 
@@ -15,7 +15,7 @@ use wire::registry::{DIRECTORY, PUSHED_METRIC, Revision, WITNESS_RECORD, Witness
 use super::{connect, newest, publish, read};
 
 pub const ROUTE: &str = "/bootstrap";
-/// In the depot, followed by an address. Exists once that witness has signed a report.
+/// Prefix of a file in the blob store, followed by an address. The file exists once that witness has signed a report.
 const HAS_SIGNED: &str = "witness-signed-";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,7 +29,7 @@ pub struct Report {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum NoReport {
     Unreachable,
-    /// The signature is not from a CA that this host trusts, as after a restore from before a CA rotation.
+    /// The signer's CA is not trusted, as after restoring this host from a snapshot taken before a CA rotation.
     Untrusted,
 }
 
@@ -37,23 +37,18 @@ pub(super) fn recorded() -> Revision {
     read(WITNESS_RECORD).unwrap_or_default()
 }
 
-/// This host's report.
 pub fn local() -> Report {
     Report { generation: newest(), replicated: recorded() }
 }
 
 /// Polls the bootstrap hosts once, and records a higher revision.
-///
-/// # Errors
-/// When the record cannot be written.
 pub fn observe(settings: &WitnessSettings) -> Result<(), Error> {
-    let answers =
+    let states =
         settings.pair.iter().filter_map(|host| connect(&settings.service, *host, PROBE_TIMEOUT).query_state().ok());
-    let higher = answers.map(|seen| seen.status.replicated).max().filter(|seen| *seen > recorded());
+    let higher = states.map(|seen| seen.status.replicated).max().filter(|seen| *seen > recorded());
     higher.map_or(Ok(()), |revision| publish(Path::new(WITNESS_RECORD), &revision))
 }
 
-/// The report of the witness at `address`.
 pub(super) fn fetch(address: IpAddr) -> Result<Report, NoReport> {
     let (agent, challenge) = (SocketAddr::new(address, AGENT_PORT), Challenge::random(ROUTE));
     let (status, body) =
@@ -75,7 +70,7 @@ fn accept(
             let signed = serde_json::from_str(body).map_err(|_| NoReport::Unreachable)?;
             let report = verify(&signed).ok_or(NoReport::Untrusted)?;
             if !has_signed {
-                // The report counts also when the disk is full. The next one retries.
+                // Accept the report even if the disk is full. The next report retries the write.
                 let _ = publish(marker, &true);
             }
             Ok(report)
@@ -96,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn uploads_need_a_signature_and_so_do_generations_once_the_witness_has_signed() {
+    fn unsigned_metrics_are_accepted_only_until_the_witness_has_signed() {
         let directory = tempfile::tempdir().unwrap();
         let marker = directory.path().join("signed");
         let report = Report { generation: 2, replicated: Revision { generation: 2, uploads: 5 } };

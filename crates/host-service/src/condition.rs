@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 /// For this long, timeouts do not count against an instance that was healthy.
 const DELAY_LIMIT: Duration = Duration::from_secs(2);
-/// After this long, an instance is taken to hang, and its connections are closed.
+/// After timeouts for this long, an instance counts as hung, and its connections are closed.
 const HANG_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,7 +17,7 @@ pub(crate) enum Outcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Condition {
     Healthy,
-    /// It was healthy, and its checks have only just begun to time out.
+    /// The instance was healthy, and its checks have timed out for less than [`DELAY_LIMIT`].
     Delayed,
     Slow,
     Hung,

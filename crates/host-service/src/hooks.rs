@@ -14,7 +14,7 @@ use wire::service::{Check, spec_file};
 
 use super::instance::{check_ready, read, run_check, runtime_file, spec};
 
-/// The time for every gateway to notice a change. The agent probes twice a second, and is polled more often.
+/// The time for every gateway to notice a change. The agent probes twice a second, and gateways poll it more often.
 const GATEWAY_NOTICE_DELAY: Duration = Duration::from_millis(1200);
 /// The wait for the database after a boot or a first deployment. Afterwards, the server starts regardless.
 const DATABASE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -35,22 +35,19 @@ fn missing_error(name: &str) -> Error {
 }
 
 /// Runs before the start. From now on, the server is checked against the installed spec.
-///
-/// # Errors
-/// When the spec cannot be read or recorded.
 pub fn starting(name: &str) -> Result<(), Error> {
     host_system::chroot::leave();
     let spec = read(&spec_file(name)).ok_or_else(|| missing_error(name))?;
     write_flag(&runtime_file(name, "out"), "")?;
-    // The previous version was stopped by the new unit, which may not use Docker. Docker may also keep a container
-    // across its own restart.
-    for container in read(&runtime_file(name, "json")).and_then(|former| former.docker).iter().chain(&spec.docker) {
+    // Remove leftover containers. The new unit stopped the previous version, but may not use Docker. Docker may also
+    // keep a container across its own restart.
+    for container in read(&runtime_file(name, "json")).and_then(|previous| previous.docker).iter().chain(&spec.docker) {
         let _ = command::run("docker", &["rm", "--force", container], command::DEFAULT_TIMEOUT);
     }
     write_flag(&runtime_file(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
-    // A load balancer accepts connections before it has a server to pass them to.
-    let answers = |database: &String| resolve(database).into_iter().any(|at| probe_greeting(at).ok);
-    Retry::new(DATABASE_TIMEOUT, POLL_INTERVAL).until_true(|| spec.database.as_ref().is_none_or(answers));
+    // Wait for the greeting: a load balancer accepts connections before it has a backend.
+    let responds = |database: &String| resolve(database).into_iter().any(|address| probe_greeting(address).ok);
+    Retry::new(DATABASE_TIMEOUT, POLL_INTERVAL).until_true(|| spec.database.as_ref().is_none_or(responds));
     Ok(())
 }
 
@@ -61,29 +58,29 @@ pub fn starting(name: &str) -> Result<(), Error> {
 pub fn started(name: &str) -> Result<(), Error> {
     host_system::chroot::leave();
     let spec = spec(name).ok_or_else(|| missing_error(name))?;
-    let main = std::env::var("MAINPID").ok();
-    let ended = || main.as_ref().is_some_and(|pid| !Path::new("/proc").join(pid).exists());
+    let main_pid = std::env::var("MAINPID").ok();
+    let has_exited = || main_pid.as_ref().is_some_and(|pid| !Path::new("/proc").join(pid).exists());
     let mut passed = Ok(());
     if spec.check == Check::Runs {
-        Retry::new(MIN_UPTIME, POLL_INTERVAL).until_true(ended);
+        Retry::new(MIN_UPTIME, POLL_INTERVAL).until_true(has_exited);
     } else {
         Retry::new(Duration::from_secs(spec.start_s.into()), POLL_INTERVAL).until_true(|| {
             passed = check_ready(&spec.check, &spec.published);
-            passed.is_ok() || ended()
+            passed.is_ok() || has_exited()
         });
     }
-    if ended() {
+    if has_exited() {
         return Err(Error::Noted(Note::new("service-ended")));
     }
     passed
         .map_err(|why| Error::Noted(Note::new("service-late").with("seconds", spec.start_s).with_note("why", &why)))?;
-    let out = runtime_file(name, "out");
-    fs::remove_file(&out).map_err(Error::file("cannot remove", out))?;
+    let drain_marker = runtime_file(name, "out");
+    fs::remove_file(&drain_marker).map_err(Error::file("cannot remove", drain_marker))?;
     thread::sleep(GATEWAY_NOTICE_DELAY);
     Ok(())
 }
 
-/// Waits for the end of [`started`] if the gateways may already send to this unit's server. systemd stops a unit that
+/// Waits for [`started`] to finish if the gateways may already route to this unit's server. systemd stops a unit that
 /// is still starting without draining it.
 pub fn await_announced(unit: &str) {
     let Some(name) = wire::service::of_unit(unit) else { return };
@@ -92,22 +89,19 @@ pub fn await_announced(unit: &str) {
 }
 
 /// Tells the gateways to stop sending traffic, and waits for the connections at these ports to end.
-///
-/// # Errors
-/// When the drain marker cannot be written.
-pub fn stopping(name: &str, ports: &[u16], limit: Duration) -> Result<(), Error> {
-    let serves = spec(name).is_some_and(|spec| run_check(&spec.check, None).is_ok());
-    if serves && !ports.is_empty() {
+pub fn stopping(name: &str, ports: &[u16], timeout: Duration) -> Result<(), Error> {
+    let is_healthy = spec(name).is_some_and(|spec| run_check(&spec.check, None).is_ok());
+    if is_healthy && !ports.is_empty() {
         write_flag(&runtime_file(name, "out"), "")?;
-        await_drained(ports, limit);
+        await_drained(ports, timeout);
     }
     Ok(())
 }
 
 /// Waits until the gateways know that an instance is drained, and then for the connections at its ports to end.
-pub fn await_drained(ports: &[u16], limit: Duration) {
+pub fn await_drained(ports: &[u16], timeout: Duration) {
     thread::sleep(GATEWAY_NOTICE_DELAY);
-    Retry::new(limit, POLL_INTERVAL).until_true(|| !network::has_connections(ports));
+    Retry::new(timeout, POLL_INTERVAL).until_true(|| !network::has_connections(ports));
 }
 
 #[cfg(test)]

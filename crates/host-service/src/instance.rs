@@ -21,11 +21,11 @@ use crate::condition::{CheckHistory, Condition, Outcome};
 /// A closed local port refuses a connection within this time.
 const REFUSAL_TIMEOUT: Duration = Duration::from_millis(20);
 
-/// By service.
+/// The check history of each service.
 static HISTORIES: Mutex<BTreeMap<String, CheckHistory>> = Mutex::new(BTreeMap::new());
 
-pub(crate) fn runtime_file(name: &str, ending: &str) -> PathBuf {
-    Path::new(RUNTIME).join(format!("{name}.{ending}"))
+pub(crate) fn runtime_file(name: &str, extension: &str) -> PathBuf {
+    Path::new(RUNTIME).join(format!("{name}.{extension}"))
 }
 
 pub(crate) fn read(path: &Path) -> Option<Spec> {
@@ -38,29 +38,29 @@ pub(crate) fn spec(name: &str) -> Option<Spec> {
     written.unit.as_ref().and_then(|_| read(&runtime_file(name, "json"))).or(Some(written))
 }
 
-/// Runs a health check. `of` is the unit for `Check::Runs`.
-pub(crate) fn run_check(check: &Check, of: Option<&str>) -> Result<(), Note> {
-    let seen = match check {
+/// Runs a health check. `unit_name` is the unit for `Check::Runs`.
+pub(crate) fn run_check(check: &Check, unit_name: Option<&str>) -> Result<(), Note> {
+    let result = match check {
         Check::Http { address, path, host } => return http::check_health(*address, path, host.as_deref()),
-        // A completed connection would add a line to the server's log each time.
+        // Use a half-open probe: a completed connection would add a line to the server's log each time.
         Check::Tcp(address) if net::probe_ports(&[*address].into(), PROBE_TIMEOUT).into_values().any(|open| open) => {
             return Ok(());
         }
         Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
         Check::Nfs(address) => return nfs::check_null_call(*address),
-        Check::Command(run) => {
-            let message = match command::run_argv_unprivileged(run, PROBE_TIMEOUT) {
+        Check::Command(argv) => {
+            let message = match command::run_argv_unprivileged(argv, PROBE_TIMEOUT) {
                 Ok(output) if output.success => return Ok(()),
                 Ok(output) => net::sanitize_line(&(output.stderr + &output.stdout)),
                 Err(error) => error.to_string(),
             };
-            return Err(Note::new("service-command-fails").with("command", run.join(" ")).with("said", message));
+            return Err(Note::new("service-command-fails").with("command", argv.join(" ")).with("said", message));
         }
         Check::Session { address, tls, exchange } => return session::check_session(*address, tls.as_ref(), exchange),
-        Check::All(checks) => return checks.iter().try_for_each(|check| run_check(check, of)),
-        Check::Runs => of.map(unit::active),
+        Check::All(checks) => return checks.iter().try_for_each(|check| run_check(check, unit_name)),
+        Check::Runs => unit_name.map(unit::active),
     };
-    seen.and_then(|seen| seen.note).map_or(Ok(()), Err)
+    result.and_then(|result| result.note).map_or(Ok(()), Err)
 }
 
 /// Like [`run_check`], but the ports that the gateways connect to must also be open.
@@ -84,49 +84,51 @@ pub(crate) fn is_healthy(name: &str) -> bool {
     spec(name).is_some_and(|spec| run_check(&spec.check, spec.unit.as_deref()).is_ok())
 }
 
-/// Whether all its published ports refuse connections now. The ports of a busy server time out instead.
+/// Only an immediate refusal on all published ports counts: the ports of a busy server time out instead.
 pub fn has_ended(name: &str) -> bool {
     let ports: BTreeSet<_> = spec(name).into_iter().flat_map(|spec| spec.published).collect();
-    let begun = Instant::now();
+    let started = Instant::now();
     !ports.is_empty()
         && !net::probe_ports(&ports, REFUSAL_TIMEOUT).into_values().any(|open| open)
-        && begun.elapsed() < REFUSAL_TIMEOUT
+        && started.elapsed() < REFUSAL_TIMEOUT
 }
 
-pub(crate) fn probe_instance(name: &str, notes: bool) -> ProbeResult {
+pub(crate) fn probe_instance(name: &str, is_agent: bool) -> ProbeResult {
     let Some(spec) = spec(name) else { return ProbeResult::bad(Note::new("service-missing").with("service", name)) };
-    let begun = Instant::now();
+    let started = Instant::now();
     let passed = run_check(&spec.check, spec.unit.as_deref());
     let outcome = match passed {
         Ok(()) => Outcome::Passed,
-        Err(_) if begun.elapsed() > PROBE_TIMEOUT * 9 / 10 => Outcome::TimedOut,
+        Err(_) if started.elapsed() > PROBE_TIMEOUT * 9 / 10 => Outcome::TimedOut,
         Err(_) => Outcome::Failed,
     };
     let unhealthy = |why: &Note| {
-        let log = spec.unit.as_deref().unwrap_or("none");
-        ProbeResult::bad(Note::new("service-unwell").with("service", name).with("unit", log).with_note("why", why))
+        let unit_name = spec.unit.as_deref().unwrap_or("none");
+        ProbeResult::bad(
+            Note::new("service-unwell").with("service", name).with("unit", unit_name).with_note("why", why),
+        )
     };
     if spec.unit.is_some() && runtime_file(name, "out").exists() {
-        // The checks of the previous process say nothing about the next one.
+        // Discard the previous process's history.
         histories().remove(name);
         return unhealthy(&passed.err().unwrap_or_else(|| Note::new("service-out"))).reading(DRAINS, "yes");
     }
-    let seen = Path::new(SEEN_DIR).join(format!("service-{name}"));
-    let awaited = spec.unit.is_none() && !seen.exists();
+    let marker = Path::new(SEEN_DIR).join(format!("service-{name}"));
+    let has_never_passed = spec.unit.is_none() && !marker.exists();
     let condition = histories().entry(name.to_owned()).or_default().record(outcome, Instant::now());
     match passed {
         Ok(()) => {
-            if awaited
-                && notes
-                && let Err(error) = fs::File::create(&seen)
+            if has_never_passed
+                && is_agent
+                && let Err(error) = fs::File::create(&marker)
             {
-                tracing::warn!(%error, path = %seen.display(), "cannot record the service's first successful health check");
+                tracing::warn!(%error, path = %marker.display(), "cannot record the service's first successful health check");
             }
             ProbeResult::good()
         }
-        Err(_) if awaited => ProbeResult::good().reading(AWAITED, "yes"),
+        Err(_) if has_never_passed => ProbeResult::good().reading(AWAITED, "yes"),
         Err(why) => match condition {
-            Condition::Delayed if notes => ProbeResult::good(),
+            Condition::Delayed if is_agent => ProbeResult::good(),
             Condition::Delayed | Condition::Slow => unhealthy(&why).reading(SLOW, "yes").reading(DRAINS, "yes"),
             Condition::Hung => unhealthy(&why).reading(SLOW, "yes"),
             Condition::Healthy | Condition::Failed => unhealthy(&why),

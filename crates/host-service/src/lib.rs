@@ -16,16 +16,16 @@ use wire::{Note, code};
 pub use instance::{check_refusal, has_ended, server_unit_of_controller, temporary_unit};
 use instance::{probe_instance, read, runtime_file};
 
-pub fn probe(name: &str, notes: bool) -> ProbeResult {
-    let result = probe_server(name, notes);
+pub fn probe(name: &str, is_agent: bool) -> ProbeResult {
+    let result = probe_server(name, is_agent);
     // Only `status` compares accounts; the agent would read them twice a second.
-    match (!notes).then(|| host_system::names::users().remove(&wire::service::account(name))).flatten() {
+    match (!is_agent).then(|| host_system::names::users().remove(&wire::service::account(name))).flatten() {
         Some(id) => result.reading(wire::service::ACCOUNT, id),
         None => result,
     }
 }
 
-/// The result of a probe that has not returned. If the check only asks systemd, the unit's processes decide instead.
+/// The result of a probe that timed out. If the check only queries systemd, the unit's processes are checked instead.
 pub fn timed_out(name: &str) -> ProbeResult {
     let is_in_service = !runtime_file(name, "out").exists();
     let spec = instance::spec(name).filter(|spec| is_in_service && !spec.once && matches!(spec.check, Check::Runs));
@@ -35,13 +35,13 @@ pub fn timed_out(name: &str) -> ProbeResult {
     }
 }
 
-fn probe_server(name: &str, notes: bool) -> ProbeResult {
+fn probe_server(name: &str, is_agent: bool) -> ProbeResult {
     if let Some(spec) = read(&spec_file(name)).filter(|spec| spec.once) {
-        return crate::singleton::state::probe(name, &spec.unit.unwrap_or_default(), || probe_instance(name, notes));
+        return crate::singleton::state::probe(name, &spec.unit.unwrap_or_default(), || probe_instance(name, is_agent));
     }
-    let (seen, beside) = (probe_instance(name, notes), spare_name(name));
-    match ["json", "out"].map(|ending| runtime_file(&beside, ending).exists()) {
-        [false, _] => seen,
-        [true, out] => seen.reading(SPARE_MARKER, if out { "drain" } else { "ready" }),
+    let (result, spare) = (probe_instance(name, is_agent), spare_name(name));
+    match ["json", "out"].map(|extension| runtime_file(&spare, extension).exists()) {
+        [false, _] => result,
+        [true, is_draining] => result.reading(SPARE_MARKER, if is_draining { "drain" } else { "ready" }),
     }
 }

@@ -46,10 +46,10 @@ fn is_sealed(path: &Path) -> bool {
         .is_ok_and(|directory| ioctl_getflags(directory).is_ok_and(|flags| flags.contains(IFlags::IMMUTABLE)))
 }
 
-fn seal(path: &Path, sealed: bool) -> std::io::Result<()> {
+fn seal(path: &Path, immutable: bool) -> std::io::Result<()> {
     let directory = File::open(path)?;
     let mut flags = ioctl_getflags(&directory)?;
-    flags.set(IFlags::IMMUTABLE, sealed);
+    flags.set(IFlags::IMMUTABLE, immutable);
     Ok(ioctl_setflags(&directory, flags)?)
 }
 
@@ -100,12 +100,12 @@ mod tests {
     #[test]
     fn an_occupied_mount_point_is_rejected() {
         let directory = tempfile::tempdir().unwrap();
-        let said = |name: &str| obstacle(&directory.path().join(name)).map(|note| note.code);
+        let error_code = |name: &str| obstacle(&directory.path().join(name)).map(|note| note.code);
         fs::create_dir_all(directory.path().join("full/empty")).unwrap();
         std::os::unix::fs::symlink("full/empty", directory.path().join("link")).unwrap();
-        assert_eq!((said("none/yet"), said("full/empty")), (None, None));
-        assert_eq!(said("full").as_deref(), Some("mount-hides"));
-        assert_eq!(said("link").as_deref(), Some("mount-taken"));
+        assert_eq!((error_code("none/yet"), error_code("full/empty")), (None, None));
+        assert_eq!(error_code("full").as_deref(), Some("mount-hides"));
+        assert_eq!(error_code("link").as_deref(), Some("mount-taken"));
         assert_eq!(obstacle(Path::new("/proc")).unwrap().code, "mount-taken");
     }
 }

@@ -55,9 +55,9 @@ fn probe_volume(watch: &Watch, due: bool) -> MountStatus {
 
 fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
     watch.sets.iter().find_map(|set| {
-        let lacks: Vec<_> = set.bricks.iter().filter(|host| unreached.contains(host)).map(String::as_str).collect();
-        (set.bricks.len() - lacks.len() < set.quorum)
-            .then(|| Note::new("mount-set-lost").with("hosts", lacks.join(", ")))
+        let missing: Vec<_> = set.bricks.iter().filter(|host| unreached.contains(host)).map(String::as_str).collect();
+        (set.bricks.len() - missing.len() < set.quorum)
+            .then(|| Note::new("mount-set-lost").with("hosts", missing.join(", ")))
     })
 }
 
@@ -69,7 +69,7 @@ fn probe_export(watch: &Watch, due: bool) -> MountStatus {
     match due.then(|| write(&mount, &watch.host).map(|file| file.try_lock())) {
         Some(Err(error)) => io_failure("export-fails", &error),
         Some(Ok(Err(TryLockError::Error(error)))) => io_failure("export-no-locks", &error),
-        // A held lock is this host's own, from before a crash.
+        // `WouldBlock` is this host's own lock, from before a crash.
         _ => {
             // Some servers do not report their size.
             let disk = disk::usage_of_mount(&mount).filter(|disk| disk.size > 0);
@@ -78,22 +78,22 @@ fn probe_export(watch: &Watch, due: bool) -> MountStatus {
     }
 }
 
-/// Runs until the binary is replaced. Calls `lift_fence` while writes fail, because the bricks may be fencing this host.
+/// Runs until the binary is replaced. Calls `lift_fence` while writes fail, because this host may be fenced.
 pub fn watch(lift_fence: fn()) -> Result<(), Error> {
     let (mut next, mut fence_lifted_at) = (Duration::ZERO, Duration::ZERO);
     while !binary_was_replaced() {
         let watch = read_config(MOUNT_DIR)?;
         let due = clock::now() >= next;
-        let seen = if watch.bricks.is_empty() { probe_export(&watch, due) } else { probe_volume(&watch, due) };
-        publish(STATUS_FILE, &seen)?;
-        if due && seen.failure.is_none() {
-            next = seen.at + Duration::from_millis(watch.every_ms);
+        let status = if watch.bricks.is_empty() { probe_export(&watch, due) } else { probe_volume(&watch, due) };
+        publish(STATUS_FILE, &status)?;
+        if due && status.failure.is_none() {
+            next = status.at + Duration::from_millis(watch.every_ms);
         }
-        if seen.failure.is_some() && seen.at >= fence_lifted_at + PROBE_TIMEOUT {
+        if status.failure.is_some() && status.at >= fence_lifted_at + PROBE_TIMEOUT {
             lift_fence();
             fence_lifted_at = clock::now();
         }
-        std::thread::sleep(if seen.failure.is_some() { RETRY_INTERVAL } else { PROBE_INTERVAL });
+        std::thread::sleep(if status.failure.is_some() { RETRY_INTERVAL } else { PROBE_INTERVAL });
     }
     Ok(())
 }

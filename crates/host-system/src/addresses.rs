@@ -21,7 +21,7 @@ pub struct Assignment {
     index: u32,
 }
 
-/// All assignments, by [`preference`] of their interfaces.
+/// All assignments, sorted by the [`preference`] of their interfaces.
 pub fn list() -> io::Result<Vec<Assignment>> {
     let assignment = |(found, permanent): (netlink::Address, bool)| {
         let bytes = found.bytes.as_slice();
@@ -35,8 +35,8 @@ pub fn list() -> io::Result<Vec<Assignment>> {
     Ok(all)
 }
 
-/// Sort key that decides between interfaces with the same address, for plans and for the watchdog alike. Ports of a
-/// bridge or bond come last, because packets arrive on the master interface.
+/// The sort key that selects among interfaces with the same address, for both plans and the watchdog. Ports of a bridge
+/// or bond come last, because packets arrive on the master interface.
 pub(crate) fn preference(interface: &str) -> (bool, String) {
     (Path::new("/sys/class/net").join(interface).join("master").exists(), interface.to_owned())
 }
@@ -62,8 +62,8 @@ impl Assignment {
         }
     }
 
-    /// A copy that reached a bridge before the host's own address is the primary address of the subnet. Without this
-    /// setting, the kernel would remove the host's address together with it.
+    /// Enables `promote_secondaries`. A virtual IP that was added to a bridge before the host's address is the subnet's
+    /// primary address, and the kernel would otherwise remove the host's address together with it.
     pub fn protect_secondaries(&self) {
         if self.permanent && self.address.is_ipv4() && self.prefix < 32 {
             let _ = fs::write(format!("/proc/sys/net/ipv4/conf/{}/promote_secondaries", self.interface), "1");
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn this_machine_has_a_loopback_interface() {
+    fn interfaces_include_loopback() {
         assert!(interfaces().iter().any(|i| i.addresses.iter().any(|(a, _)| a.is_loopback())));
     }
 }

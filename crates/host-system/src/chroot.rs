@@ -1,5 +1,5 @@
-//! Runs programs with the engine image as their root where systemd cannot: mounts that a unit creates under its own
-//! root are not visible on the host.
+//! Runs binaries with the engine image as their root. systemd's `RootDirectory=` is unsuitable if they create mounts,
+//! because those would not be visible on the host.
 
 use std::convert::Infallible;
 use std::fs;
@@ -12,11 +12,11 @@ use nix::sched::{CloneFlags, setns, unshare};
 
 use crate::{Error, command, image};
 
-/// The new root is assembled over this directory: a mount that every host has and that no mount point needs to share.
+/// The new root is assembled over this directory. Every host has this mount, and no mount point needs to share it.
 const ROOT: &str = "/dev/shm";
 const HOST_DIRECTORIES: [&str; 7] = ["/dev", "/etc", "/proc", "/run", "/sys", "/tmp", "/var"];
 
-/// What a program needs from the host in addition to the standard directories.
+/// The host path that a binary needs in addition to the standard directories.
 #[derive(Clone, Copy, Debug)]
 pub enum HostMount<'a> {
     Nothing,
@@ -25,7 +25,7 @@ pub enum HostMount<'a> {
     MountPoint(&'a Path),
 }
 
-/// Enters the host's mount namespace if the unit has an image's `/usr`, so that a hook can run the host's programs.
+/// Enters the host's mount namespace if the unit has an image's `/usr`, so that a hook can run the host's binaries.
 pub fn leave() {
     if !Path::new("/").join(wire::engines::CONTENTS).exists() {
         return;
@@ -36,7 +36,7 @@ pub fn leave() {
 }
 
 fn enter_host_mounts() -> io::Result<()> {
-    // systemd ignores `MountAPIVFS=` for a command with the prefix `+`. The mount stays in that command's own namespace.
+    // systemd ignores `MountAPIVFS=` for a command with the prefix `+`. This mount is private to that command.
     if !Path::new("/proc/self").exists() {
         mount(Some("proc"), "/proc", Some("proc"), MsFlags::empty(), None::<&str>)?;
     }
@@ -45,35 +45,35 @@ fn enter_host_mounts() -> io::Result<()> {
     Ok(setns(host, CloneFlags::CLONE_NEWNS)?)
 }
 
-/// Replaces this process with a program of an image.
-pub fn exec(image: &Path, needs: HostMount<'_>, program: &str, arguments: &[String]) -> Result<Infallible, Error> {
-    enter(image, needs).map_err(Error::file("cannot enter the image", image))?;
+/// Replaces this process with a binary of an image.
+pub fn exec(image: &Path, host_mount: HostMount<'_>, program: &str, arguments: &[String]) -> Result<Infallible, Error> {
+    enter(image, host_mount).map_err(Error::file("cannot enter the image", image))?;
     command::exec(program, arguments)
 }
 
 /// The new root is not a directory of the image, because removing that directory would detach the mounts inside it.
-pub(crate) fn enter(image: &Path, needs: HostMount<'_>) -> io::Result<()> {
+pub(crate) fn enter(image: &Path, host_mount: HostMount<'_>) -> io::Result<()> {
     let none = None::<&str>;
-    let set = |path: &Path, propagation: MsFlags| mount(none, path, none, propagation, none);
+    let set_propagation = |path: &Path, propagation: MsFlags| mount(none, path, none, propagation, none);
     // Every mount starts as a peer of the host's. Only the one for `HostMount::MountPoint` stays shared.
     unshare(CloneFlags::CLONE_NEWNS)?;
-    set(Path::new("/dev"), MsFlags::MS_REC | MsFlags::MS_SLAVE)?;
+    set_propagation(Path::new("/dev"), MsFlags::MS_REC | MsFlags::MS_SLAVE)?;
     mount(Some("tmpfs"), ROOT, Some("tmpfs"), MsFlags::MS_NOSUID, Some("mode=755"))?;
-    set(Path::new(ROOT), MsFlags::MS_UNBINDABLE)?;
+    set_propagation(Path::new(ROOT), MsFlags::MS_UNBINDABLE)?;
     let bind = |from: &Path, to: &Path, flags: MsFlags| -> io::Result<PathBuf> {
-        let place = Path::new(ROOT).join(to.strip_prefix("/").unwrap_or(to));
-        fs::create_dir_all(&place)?;
-        mount(Some(from), &place, none, MsFlags::MS_BIND | flags, none)?;
-        Ok(place)
+        let target = Path::new(ROOT).join(to.strip_prefix("/").unwrap_or(to));
+        fs::create_dir_all(&target)?;
+        mount(Some(from), &target, none, MsFlags::MS_BIND | flags, none)?;
+        Ok(target)
     };
-    let follow = |from: &Path, to: &Path| -> io::Result<()> {
-        Ok(set(&bind(from, to, MsFlags::MS_REC)?, MsFlags::MS_REC | MsFlags::MS_SLAVE)?)
+    let bind_as_slave = |from: &Path, to: &Path| -> io::Result<()> {
+        Ok(set_propagation(&bind(from, to, MsFlags::MS_REC)?, MsFlags::MS_REC | MsFlags::MS_SLAVE)?)
     };
-    follow(&image.join("usr"), Path::new("/usr"))?;
+    bind_as_slave(&image.join("usr"), Path::new("/usr"))?;
     for name in image::INTO_USR {
         symlink(Path::new("usr").join(name), Path::new(ROOT).join(name))?;
     }
-    HOST_DIRECTORIES.map(Path::new).into_iter().try_for_each(|path| follow(path, path))?;
+    HOST_DIRECTORIES.map(Path::new).into_iter().try_for_each(|path| bind_as_slave(path, path))?;
     let inside = |path: &Path| Path::new(ROOT).join(path.strip_prefix("/").unwrap_or(path));
     // The image may be read-only, so only existing mount points are used.
     let linked = image::links::targets().into_iter().filter(|path| path.starts_with("/usr"));
@@ -84,14 +84,14 @@ pub(crate) fn enter(image: &Path, needs: HostMount<'_>) -> io::Result<()> {
         }
     }
     // Resolves symlinks in host directories only. Elsewhere a link would lead out of this root, to the host's mounts.
-    let place = |path: &Path| -> io::Result<PathBuf> {
-        let is_there = HOST_DIRECTORIES.iter().any(|directory| path.starts_with(directory));
-        if is_there { fs::canonicalize(path) } else { Ok(path.to_owned()) }
+    let resolve = |path: &Path| -> io::Result<PathBuf> {
+        let is_in_host_directory = HOST_DIRECTORIES.iter().any(|directory| path.starts_with(directory));
+        if is_in_host_directory { fs::canonicalize(path) } else { Ok(path.to_owned()) }
     };
-    match needs {
+    match host_mount {
         HostMount::Nothing => {}
-        HostMount::Directory(path) => follow(path, &place(path)?)?,
-        HostMount::MountPoint(path) => drop(bind(path, &place(path)?, MsFlags::empty())?),
+        HostMount::Directory(path) => bind_as_slave(path, &resolve(path)?)?,
+        HostMount::MountPoint(path) => drop(bind(path, &resolve(path)?, MsFlags::empty())?),
     }
     chroot(ROOT)?;
     std::env::set_current_dir("/")

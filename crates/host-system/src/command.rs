@@ -22,7 +22,7 @@ const MAX_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Timeout for ordinary commands.
 pub const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// What a program printed and how it ended.
+/// Captured output and exit status of a process.
 #[derive(Debug)]
 pub struct Output {
     pub success: bool,
@@ -30,7 +30,7 @@ pub struct Output {
     pub stderr: String,
 }
 
-/// Builds the command for a program, which may belong to an engine.
+/// Builds a `Command`, with the path that [`program`] resolves.
 pub fn engine(program: &str) -> Command {
     Command::new(self::program(program))
 }
@@ -45,23 +45,23 @@ pub fn run(program: &str, args: &[&str], limit: Duration) -> Result<Output, Erro
     run_with_input(program, args, Input::None, None, limit)
 }
 
-/// Like [`run`], for a list that begins with the program. `input` is its standard input.
-pub fn run_argv(list: &[String], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
-    run_list(list, input, None, limit)
+/// Like [`run`], with the program as the first element of `argv`. `input` is its standard input.
+pub fn run_argv(argv: &[String], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
+    run_list(argv, input, None, limit)
 }
 
 /// Like [`run_argv`], with standard input read from a file.
-pub fn run_argv_with_input_file(list: &[String], input: Option<&Path>, limit: Duration) -> Result<Output, Error> {
+pub fn run_argv_with_input_file(argv: &[String], input: Option<&Path>, limit: Duration) -> Result<Output, Error> {
     let read = |path| std::fs::read_to_string(path).map(Secret::new).map_err(Error::file("cannot read", path));
-    run_argv(list, input.map(read).transpose()?.as_ref(), limit)
+    run_argv(argv, input.map(read).transpose()?.as_ref(), limit)
 }
 
-/// Like [`run_argv`], but root runs the program as the agent's account. For programs that other users may be able to
-/// modify.
-pub fn run_argv_unprivileged(list: &[String], limit: Duration) -> Result<Output, Error> {
-    let number = |list| names::number(list, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
+/// Like [`run_argv`], but drops privileges to the agent's account if the caller is root. Use it for programs that other
+/// users may be able to modify.
+pub fn run_argv_unprivileged(argv: &[String], limit: Duration) -> Result<Output, Error> {
+    let number = |file| names::number(file, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
     run_list(
-        list,
+        argv,
         None,
         rustix::process::geteuid().is_root().then(|| (number(names::ACCOUNTS), number(names::GROUPS))),
         limit,
@@ -69,12 +69,12 @@ pub fn run_argv_unprivileged(list: &[String], limit: Duration) -> Result<Output,
 }
 
 fn run_list(
-    list: &[String],
+    argv: &[String],
     input: Option<&Secret>,
     ids: Option<(u32, u32)>,
     limit: Duration,
 ) -> Result<Output, Error> {
-    let Some((program, args)) = list.split_first() else {
+    let Some((program, args)) = argv.split_first() else {
         return Err(Error::Damaged("the command is empty".to_owned()));
     };
     run_with_input(
@@ -112,7 +112,7 @@ fn run_with_input(
     };
     let mut command = engine(program);
     if let Some((user, group)) = ids {
-        // A unit's hooks have the service's environment.
+        // Clear the environment: systemd hooks inherit the service's variables.
         command.uid(user).gid(group).env_clear().env("PATH", "/usr/local/bin:/usr/bin:/bin").current_dir("/");
     }
     let mut child = command
@@ -136,9 +136,9 @@ fn run_with_input(
         // an error.
         std::thread::spawn(move || pipe.write_all(input.expose().as_bytes()));
     }
-    let (open, closed) = mpsc::channel();
-    let stdout = collect(child.stdout.take(), open.clone());
-    let stderr = collect(child.stderr.take(), open);
+    let (eof_guard, closed) = mpsc::channel();
+    let stdout = collect(child.stdout.take(), eof_guard.clone());
+    let stderr = collect(child.stderr.take(), eof_guard);
     let deadline = Instant::now() + limit;
     let mut pause = Duration::from_micros(200);
     let status = loop {
@@ -161,19 +161,19 @@ fn run_with_input(
     Ok(Output { success: status.success(), stdout: stdout(), stderr: stderr() })
 }
 
-/// Like [`run`], for programs whose failure is an error.
+/// Like [`run`], but a non-zero exit status is an error.
 pub fn succeed(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
     require_success(program, args, run(program, args, limit)?)
 }
 
-/// Like [`succeed`], for a program that prompts for a password at its terminal.
+/// Like [`run_checked`], for a program that prompts for a password at its terminal.
 pub fn succeed_with_password(
     program: &str,
     args: &[&str],
     password: &Secret,
     limit: Duration,
 ) -> Result<Output, Error> {
-    let (_keyboard, terminal) =
+    let (_pty_master, terminal) =
         crate::terminal::with_line(password).map_err(Error::file("cannot pass a password to", program))?;
     require_success(program, args, run_with_input(program, args, Input::Terminal(terminal), None, limit)?)
 }
@@ -182,8 +182,8 @@ fn require_success(program: &str, args: &[&str], output: Output) -> Result<Outpu
     if output.success {
         return Ok(output);
     }
-    let said = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
-    let tail: Vec<_> = said.trim().lines().rev().take(6).collect();
+    let text = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
+    let tail: Vec<_> = text.trim().lines().rev().take(6).collect();
     Err(Error::Command {
         program: std::iter::once(program).chain(args.iter().copied()).collect::<Vec<_>>().join(" "),
         outcome: "failed".to_owned(),
@@ -191,13 +191,13 @@ fn require_success(program: &str, args: &[&str], output: Output) -> Result<Outpu
     })
 }
 
-/// Reads a pipe on a separate thread, so that a full pipe cannot block the program. `open` is dropped at EOF.
-fn collect<R: Read + Send + 'static>(pipe: Option<R>, open: mpsc::Sender<()>) -> impl FnOnce() -> String {
+/// Reads a pipe on a separate thread, so that a full pipe cannot block the program. `eof_guard` is dropped at EOF.
+fn collect<R: Read + Send + 'static>(pipe: Option<R>, eof_guard: mpsc::Sender<()>) -> impl FnOnce() -> String {
     let reader = pipe.map(|mut pipe| {
         std::thread::spawn(move || {
             let mut bytes = Vec::new();
             let _ = pipe.read_to_end(&mut bytes);
-            drop(open);
+            drop(eof_guard);
             String::from_utf8_lossy(&bytes).into_owned()
         })
     });
@@ -215,7 +215,7 @@ pub struct Running {
 const STDERR_TAIL_LINES: usize = 8;
 
 impl Running {
-    /// Starts a program, and keeps the last lines of its stderr for [`Running::end`].
+    /// Starts a program, and keeps the last lines of its stderr for [`ChildProcess::wait_checked`].
     pub fn start(
         program: &str,
         args: &[&str],
@@ -226,7 +226,7 @@ impl Running {
         Self::start_with_stderr_reader(stderr_tail, program, args, environment, stdin, stdout)
     }
 
-    /// Like [`Running::start`], but `read_stderr` selects the lines to keep.
+    /// Like [`ChildProcess::start`], but `read_stderr` selects the lines to keep.
     pub fn start_with_stderr_reader(
         read_stderr: fn(std::process::ChildStderr) -> Vec<String>,
         program: &str,
@@ -265,10 +265,10 @@ impl Running {
         let program = self.name.clone();
         match self.outcome() {
             (Ok(status), _) if status.success() => Ok(()),
-            (outcome, words) => Err(Error::Command {
+            (outcome, stderr_lines) => Err(Error::Command {
                 program,
                 outcome: outcome.map_or_else(|e| e.to_string(), |s| format!("failed ({s})")),
-                message: error_summary(&words),
+                message: error_summary(&stderr_lines),
             }),
         }
     }
@@ -290,19 +290,19 @@ impl Drop for Running {
     }
 }
 
-/// The lines that name an error, or else all of them.
-fn error_summary(words: &[String]) -> String {
-    let names_error = |line: &&String| line.contains("ERROR") || line.contains("rror:");
-    let errors: Vec<&str> = words.iter().filter(names_error).map(String::as_str).collect();
-    if errors.is_empty() { words.join("; ") } else { errors.join("; ") }
+/// Joins the lines that contain an error message, or all lines if none does.
+fn error_summary(lines: &[String]) -> String {
+    let is_error = |line: &&String| line.contains("ERROR") || line.contains("rror:");
+    let errors: Vec<&str> = lines.iter().filter(is_error).map(String::as_str).collect();
+    if errors.is_empty() { lines.join("; ") } else { errors.join("; ") }
 }
 
 fn stderr_tail(mut pipe: impl Read) -> Vec<String> {
-    let mut words = std::collections::VecDeque::new();
+    let mut lines = std::collections::VecDeque::new();
     let mut keep = |line: &[u8]| {
-        words.push_back(sanitize_line(&String::from_utf8_lossy(line)));
-        if words.len() > STDERR_TAIL_LINES {
-            words.pop_front();
+        lines.push_back(sanitize_line(&String::from_utf8_lossy(line)));
+        if lines.len() > STDERR_TAIL_LINES {
+            lines.pop_front();
         }
     };
     // A line can be as large as a table, so only its beginning is kept.
@@ -320,10 +320,10 @@ fn stderr_tail(mut pipe: impl Read) -> Vec<String> {
     if !line.is_empty() {
         keep(&line);
     }
-    words.into()
+    lines.into()
 }
 
-/// The programs of an image that can be called on the host.
+/// The programs in an engine image that can be run on the host.
 pub(crate) static TOOLS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     let packages = components::all().iter().flat_map(|component| component.descriptor().packages);
     packages.flat_map(|package| package.programs).copied().collect::<BTreeSet<_>>().into_iter().collect()
@@ -335,11 +335,11 @@ pub fn program(name: &str) -> PathBuf {
         return name.into();
     }
     let file = Path::new(name).file_name().and_then(|file| file.to_str()).filter(|file| TOOLS.contains(file));
-    let of_image = file.map(|file| Path::new(PROGRAMS).join(file)).filter(|path| path.exists());
-    containerd_program(name).or(of_image).unwrap_or_else(|| name.into())
+    let in_image = file.map(|file| Path::new(PROGRAMS).join(file)).filter(|path| path.exists());
+    containerd_program(name).or(in_image).unwrap_or_else(|| name.into())
 }
 
-/// One of containerd's programs, if this host has them from upstream.
+/// The path of a containerd program, if an upstream release of containerd is installed.
 pub(crate) fn containerd_program(name: &str) -> Option<PathBuf> {
     let project = Project::Containerd;
     project.programs().contains(&name).then(|| Path::new(&project.link()).join(name)).filter(|path| path.exists())
@@ -352,11 +352,11 @@ mod tests {
     #[test]
     fn a_failed_statement_reports_its_error_without_its_data() {
         let data = "QUJD".repeat(1 << 20);
-        let said =
+        let stderr =
             format!("--------------\nBINLOG '\n{data}\n'/*!*/;\n--------------\n\nERROR 2006 (HY000): gone\x1b[2J\n");
-        let words = stderr_tail(said.as_bytes());
-        assert_eq!(error_summary(&words), "ERROR 2006 (HY000): gone [2J");
-        assert!(words.iter().all(|w| w.chars().count() <= MAX_LINE_CHARS + 1), "nothing long is kept");
+        let lines = stderr_tail(stderr.as_bytes());
+        assert_eq!(error_summary(&lines), "ERROR 2006 (HY000): gone [2J");
+        assert!(lines.iter().all(|w| w.chars().count() <= MAX_LINE_CHARS + 1), "nothing long is kept");
         assert_eq!(error_summary(&stderr_tail(&b"no such file\nreally"[..])), "no such file; really");
     }
 }

@@ -18,9 +18,9 @@ const MIB: u64 = 1 << 20;
 /// The filesystem that contains a directory; `None` if the directory does not exist or cannot be queried.
 pub fn usage_of_directory(directory: &Path) -> Option<Disk> {
     // Other accounts cannot enter an engine's private directory, so the nearest accessible ancestor is queried.
-    let seen = directory.ancestors().map(rustix::fs::statvfs).find(|seen| !matches!(seen, Err(Errno::ACCESS)))?.ok()?;
+    let stat = directory.ancestors().map(rustix::fs::statvfs).find(|stat| !matches!(stat, Err(Errno::ACCESS)))?.ok()?;
     let mount = mount_point_of(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned()));
-    Some(Disk { logs: database_log_bytes(directory), rotational: is_rotational(directory), ..sizes(mount, &seen) })
+    Some(Disk { logs: database_log_bytes(directory), rotational: is_rotational(directory), ..sizes(mount, &stat) })
 }
 
 /// The usage of the filesystem at `mount`, from a single `statvfs` call.
@@ -28,15 +28,15 @@ pub fn usage_of_mount(mount: &Path) -> Option<Disk> {
     Some(sizes(mount.to_owned(), &rustix::fs::statvfs(mount).ok()?))
 }
 
-fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
+fn sizes(mount: PathBuf, stat: &rustix::fs::StatVfs) -> Disk {
     Disk {
         mount,
         // Excludes the blocks reserved for root, which engines cannot use. `df` does the same.
-        size: (seen.f_blocks.saturating_sub(seen.f_bfree) + seen.f_bavail).saturating_mul(seen.f_frsize),
-        free: seen.f_bavail.saturating_mul(seen.f_frsize),
+        size: (stat.f_blocks.saturating_sub(stat.f_bfree) + stat.f_bavail).saturating_mul(stat.f_frsize),
+        free: stat.f_bavail.saturating_mul(stat.f_frsize),
         logs: 0,
         rotational: false,
-        inodes: (seen.f_files > 0).then_some(Inodes { total: seen.f_files, free: seen.f_favail }),
+        inodes: (stat.f_files > 0).then_some(Inodes { total: stat.f_files, free: stat.f_favail }),
     }
 }
 
@@ -112,8 +112,8 @@ fn database_log_bytes(directory: &Path) -> u64 {
 /// existing ancestor decides.
 pub fn is_on_root_or_database_disk(path: &Path) -> bool {
     let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).ok();
-    let of = path.ancestors().find_map(device);
-    [Path::new("/"), Path::new(components::server::DATA)].into_iter().filter_map(device).any(|d| Some(d) == of)
+    let path_device = path.ancestors().find_map(device);
+    [Path::new("/"), Path::new(components::server::DATA)].into_iter().filter_map(device).any(|d| Some(d) == path_device)
 }
 
 #[cfg(test)]
@@ -123,20 +123,20 @@ mod tests {
     #[test]
     fn a_filling_disk_warns_and_a_full_disk_fails() {
         let data = Path::new("/var/lib/mysql");
-        let judged = |free: u64, logs: u64| {
+        let assess = |free: u64, logs: u64| {
             let disk = Disk { mount: "/var".into(), size: 10_000 * MIB, free, logs, ..Disk::default() };
             let seen = assess_usage(data, &disk);
             (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
         };
-        assert_eq!(judged(5000 * MIB, 0), (true, String::new()));
+        assert_eq!(assess(5000 * MIB, 0), (true, String::new()));
         let filling = "disk-filling directory=/var/lib/mysql free=1100 logs=919 mount=/var used=89";
-        assert_eq!(judged(1100 * MIB, 919 * MIB), (true, filling.to_owned()));
+        assert_eq!(assess(1100 * MIB, 919 * MIB), (true, filling.to_owned()));
         let full = "disk-full directory=/var/lib/mysql free=0 logs=none mount=/var used=100";
-        assert_eq!(judged(4096, 0), (false, full.to_owned()));
+        assert_eq!(assess(4096, 0), (false, full.to_owned()));
     }
 
     #[test]
-    fn inodes_count_as_disk_space() {
+    fn low_inodes_warn_and_exhausted_inodes_fail() {
         for (total, free, ok, code) in [
             (1000, 500, true, None),
             (1000, 100, true, Some("disk-inodes-scarce")),
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn the_filesystem_of_a_directory_is_found() {
+    fn usage_of_directory_finds_the_mount_point() {
         assert_eq!(usage_of_directory(Path::new("/proc/self")).unwrap().mount, Path::new("/proc"));
         assert_eq!(usage_of_directory(Path::new("/nonexistent/quorate")), None);
     }

@@ -41,7 +41,7 @@ pub fn append(store: &Store, run: &str, step: &str, outcome: Outcome) -> Result<
     file.sync_data().map_err(Error::file("cannot sync", &path))
 }
 
-/// Whether a crash truncated the last line, which would otherwise swallow the next entry.
+/// Whether a crash truncated the last line, which would otherwise corrupt the next entry.
 fn ends_mid_line(file: &fs::File) -> std::io::Result<bool> {
     let Some(offset) = file.metadata()?.len().checked_sub(1) else { return Ok(false) };
     let mut last = [0];
@@ -77,16 +77,16 @@ fn read(line: &str) -> Option<JournalEntry> {
 /// Intents without a result, which are steps that a crash interrupted. A line damaged by the crash is skipped.
 pub fn unfinished(store: &Store) -> Vec<JournalEntry> {
     let text = fs::read_to_string(store.root().join(NAME)).unwrap_or_default();
-    let mut open: Vec<JournalEntry> = Vec::new();
+    let mut pending: Vec<JournalEntry> = Vec::new();
     for entry in text.lines().filter_map(read) {
         // A step of an older run may end after a newer run began the same one: its result closes its own intent only.
         let intent = entry.outcome == Outcome::Intent;
-        open.retain(|e| e.step != entry.step || (!intent && e.run != entry.run));
+        pending.retain(|e| e.step != entry.step || (!intent && e.run != entry.run));
         if intent {
-            open.push(entry);
+            pending.push(entry);
         }
     }
-    open
+    pending
 }
 
 #[cfg(test)]
@@ -98,14 +98,14 @@ mod tests {
         let dir = std::env::temp_dir().join(format!("quorate-journal-{}", std::process::id()));
         let _ = fs::remove_dir_all(&dir);
         let store = Store::new(&dir);
-        let open = || unfinished(&store).into_iter().map(|e| e.run).collect::<Vec<_>>();
+        let pending = || unfinished(&store).into_iter().map(|e| e.run).collect::<Vec<_>>();
         append(&store, "one", "etcd/node1/run", Outcome::Intent).unwrap();
         append(&store, "two", "etcd/node1/run", Outcome::Intent).unwrap();
-        assert_eq!(open(), ["two"], "begun again");
+        assert_eq!(pending(), ["two"], "begun again");
         append(&store, "one", "etcd/node1/run", Outcome::Done).unwrap();
-        assert_eq!(open(), ["two"], "an older run's helper ended late");
+        assert_eq!(pending(), ["two"], "an older run's helper ended late");
         append(&store, "two", "etcd/node1/run", Outcome::Done).unwrap();
-        assert!(open().is_empty());
+        assert!(pending().is_empty());
         fs::remove_dir_all(dir).unwrap();
     }
 

@@ -17,6 +17,6 @@ pub fn read_required<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
 }
 
 /// Writes a world-readable file, because the agent runs under its own account.
-pub fn publish(path: impl AsRef<Path>, seen: &impl Serialize) -> Result<(), Error> {
-    crate::store::replace(path.as_ref(), &serde_json::to_vec(seen).unwrap_or_default(), 0o644)
+pub fn publish(path: impl AsRef<Path>, value: &impl Serialize) -> Result<(), Error> {
+    crate::store::replace(path.as_ref(), &serde_json::to_vec(value).unwrap_or_default(), 0o644)
 }

@@ -58,16 +58,16 @@ mod tests {
     #[test]
     fn the_kernel_version_and_modules_are_checked() {
         let (tables, reject) = ("nf_tables".to_owned(), "nft_reject_inet".to_owned());
-        let said = |release, lists: Option<&str>| {
+        let check = |release, lists: Option<&str>| {
             unmet_requirement(release, (4, 10), &[&tables, &reject], || lists.map(str::to_owned))
                 .map(|note| note.to_string())
         };
         let old = "preflight-kernel-old oldest=4.10 release=3.10.0-1160.el7.x86_64";
-        assert_eq!(said("3.10.0-1160.el7.x86_64", None).as_deref(), Some(old));
-        assert_eq!(said("4.19.90-52.ky10", None), None);
+        assert_eq!(check("3.10.0-1160.el7.x86_64", None).as_deref(), Some(old));
+        assert_eq!(check("4.19.90-52.ky10", None), None);
         let one = "kernel/net/netfilter/nf_tables.ko.xz: kernel/lib/libcrc32c.ko.xz\n";
-        let lacks = "preflight-kernel-modules modules=nft_reject_inet release=6.1.0";
-        assert_eq!(said("6.1.0", Some(one)).as_deref(), Some(lacks));
-        assert_eq!(said("6.1.0", Some(&format!("{one}kernel/net/netfilter/nft_reject_inet.ko\n"))), None);
+        let missing = "preflight-kernel-modules modules=nft_reject_inet release=6.1.0";
+        assert_eq!(check("6.1.0", Some(one)).as_deref(), Some(missing));
+        assert_eq!(check("6.1.0", Some(&format!("{one}kernel/net/netfilter/nft_reject_inet.ko\n"))), None);
     }
 }

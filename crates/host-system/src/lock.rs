@@ -18,7 +18,7 @@ struct LockState {
     /// The highest token ever seen here.
     token: u64,
     grant: Option<Grant>,
-    /// See [`exclude_earlier_releases`]. Stored as the format of the file.
+    /// See [`exclude_earlier_releases`]. Not a field of the file: it selects the file's format.
     #[serde(skip)]
     restricted: bool,
 }
@@ -85,7 +85,6 @@ pub fn read_status(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
     Ok((state.token, state.holder(&now).map(|g| g.shown(&now))))
 }
 
-/// Executes a lock request.
 pub fn request(store: &Store, request: &LockRequest) -> Result<LockGrant, Error> {
     let _guard = store.lock();
     let mut state = file::load(store)?;
@@ -221,12 +220,13 @@ mod tests {
         let runs = ["a", "b", "c", "d"];
         for _ in 0..20 {
             let (directory, start) = (tempfile::tempdir().unwrap(), std::sync::Barrier::new(runs.len()));
-            let ask = |run| {
+            let try_acquire = |run| {
                 let store = Store::new(directory.path());
                 start.wait();
                 request(&store, &acquire(1, run)).unwrap()
             };
-            let grants = std::thread::scope(|s| runs.map(|run| s.spawn(move || ask(run))).map(|t| t.join().unwrap()));
+            let grants =
+                std::thread::scope(|s| runs.map(|run| s.spawn(move || try_acquire(run))).map(|t| t.join().unwrap()));
             assert_eq!(grants.iter().filter(|grant| **grant == LockGrant::Granted).count(), 1, "{grants:?}");
         }
     }
@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reboot_voids_a_grant_but_not_the_token() {
+    fn a_reboot_expires_the_grant_but_keeps_the_fencing_token() {
         let mut state = LockState::default();
         decide(&mut state, &acquire(5, "one"), &at(0), 0);
         let rebooted = BootTime { ms: 10, boot_id: "c".into() };
@@ -279,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn releasing_lets_the_next_run_in_at_once() {
+    fn a_released_lock_can_be_acquired_immediately() {
         let mut state = LockState::default();
         decide(&mut state, &acquire(1, "one"), &at(0), 0);
         decide(&mut state, &LockRequest::Release { token: 1 }, &at(1), 0);

@@ -1,4 +1,4 @@
-//! The hosts in maintenance, as far as this host knows.
+//! This host's copy of the list of hosts in maintenance.
 
 use std::path::Path;
 
@@ -29,7 +29,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_newer_of_both_copies_counts() {
+    fn the_newest_maintenance_file_takes_precedence() {
         let (agent, operator) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         for (writer, changed_ms, expected) in [(&operator, 1, 1), (&agent, 2, 2), (&operator, 4, 4), (&agent, 3, 4)] {
             json_file::publish(writer.path().join(FILE), &Maintenance { changed_ms, hosts: vec![] }).unwrap();

@@ -11,7 +11,6 @@ pub struct Mount {
     /// The directory of the filesystem that is visible at the mount point.
     pub root: PathBuf,
     pub point: PathBuf,
-    /// The filesystem's type.
     pub kind: String,
     pub source: String,
 }
@@ -61,10 +60,11 @@ pub fn unmounted(directory: &Path) -> Option<PathBuf> {
 }
 
 fn missing_mount(fstab: &str, units: &[String], mounted: &[Mount], directory: &Path) -> Option<PathBuf> {
-    let named = fstab.lines().filter(|l| !l.trim_start().starts_with('#')).filter_map(|l| l.split_whitespace().nth(1));
+    let fstab_points =
+        fstab.lines().filter(|l| !l.trim_start().starts_with('#')).filter_map(|l| l.split_whitespace().nth(1));
     let units = units.iter().flat_map(|u| u.lines()).filter_map(|l| l.trim().strip_prefix("Where="));
     let is_mounted = |point: &PathBuf| mounted.iter().any(|mount| mount.point == *point);
-    let wanted = named.map(unescape).chain(units.map(PathBuf::from));
+    let wanted = fstab_points.map(unescape).chain(units.map(PathBuf::from));
     wanted.filter(|w| w.parent().is_some() && directory.starts_with(w)).find(|w| !is_mounted(w))
 }
 
@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_unusual_line_hides_no_other_mount() {
+    fn malformed_mountinfo_lines_do_not_hide_other_mounts() {
         let table =
             b"1 0 8:1 / /\xff rw - ext4 /dev/sda1 rw\nrubbish\n2 1 0:9 /a\\040b /c\\011d rw new:1 - tmpfs none rw\n";
         let mounts = parse_table(table);
@@ -92,16 +92,19 @@ mod tests {
     }
 
     #[test]
-    fn a_filesystem_that_should_be_mounted_and_is_not_is_found() {
+    fn a_missing_mount_from_fstab_or_a_mount_unit_is_detected() {
         let fstab =
             "# /backup\nUUID=1 / ext4 defaults 0 1\nUUID=2 none swap sw 0 0\nnas:/x /my\\040backups nfs noauto 0 0\n";
         let units = ["[Mount]\nWhat=/dev/sdb1\nWhere=/srv/disk\n".to_owned()];
         let mounted = "22 1 8:1 / / rw - ext4 /dev/sda1 rw\n30 22 8:17 / /srv/disk rw - ext4 /dev/sdb1 rw\n";
-        let of = |mounted: &str, directory: &str| {
+        let missing = |mounted: &str, directory: &str| {
             missing_mount(fstab, &units, &parse_table(mounted.as_bytes()), Path::new(directory))
         };
-        assert_eq!(of(mounted, "/my backups/quorate"), Some("/my backups".into()));
-        assert_eq!((of(mounted, "/srv/disk/db"), of(mounted, "/backup"), of(mounted, "/my")), (None, None, None));
-        assert_eq!(of("22 1 8:1 / / rw - ext4 /dev/sda1 rw\n", "/srv/disk"), Some("/srv/disk".into()));
+        assert_eq!(missing(mounted, "/my backups/quorate"), Some("/my backups".into()));
+        assert_eq!(
+            (missing(mounted, "/srv/disk/db"), missing(mounted, "/backup"), missing(mounted, "/my")),
+            (None, None, None)
+        );
+        assert_eq!(missing("22 1 8:1 / / rw - ext4 /dev/sda1 rw\n", "/srv/disk"), Some("/srv/disk".into()));
     }
 }

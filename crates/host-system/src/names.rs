@@ -11,14 +11,12 @@ use wire::service::AccountId;
 pub(crate) const ACCOUNTS: &str = "/etc/passwd";
 pub(crate) const GROUPS: &str = "/etc/group";
 
-/// Looks up the name for an ID in the file `list`.
-pub(crate) fn name(list: &str, number: u32) -> Option<String> {
-    entry(&fs::read_to_string(list).ok()?, |_, found| found == number).map(|(name, _)| name)
+pub(crate) fn name(file: &str, id: u32) -> Option<String> {
+    entry(&fs::read_to_string(file).ok()?, |_, found| found == id).map(|(name, _)| name)
 }
 
-/// Looks up the ID for a name in the file `list`.
-pub(crate) fn number(list: &str, name: &str) -> Option<u32> {
-    entry(&fs::read_to_string(list).ok()?, |found, _| found == name).map(|(_, number)| number)
+pub(crate) fn number(file: &str, name: &str) -> Option<u32> {
+    entry(&fs::read_to_string(file).ok()?, |found, _| found == name).map(|(_, id)| id)
 }
 
 pub fn users() -> BTreeMap<String, AccountId> {
@@ -29,12 +27,12 @@ pub fn groups() -> BTreeMap<String, u32> {
     entries(GROUPS, |fields| fields.get(2)?.parse().ok())
 }
 
-fn entries<T>(list: &str, value: impl Fn(&[&str]) -> Option<T>) -> BTreeMap<String, T> {
+fn entries<T>(file: &str, value: impl Fn(&[&str]) -> Option<T>) -> BTreeMap<String, T> {
     let parse = |line: &str| {
         let fields: Vec<_> = line.split(':').collect();
         Some(((*fields.first()?).to_owned(), value(&fields)?))
     };
-    String::from_utf8_lossy(&fs::read(list).unwrap_or_default()).lines().filter_map(parse).collect()
+    String::from_utf8_lossy(&fs::read(file).unwrap_or_default()).lines().filter_map(parse).collect()
 }
 
 /// The first matching entry. Both files have the name in the first field and the ID in the third.
@@ -42,8 +40,8 @@ fn entry(text: &str, wanted: impl Fn(&str, u32) -> bool) -> Option<(String, u32)
     text.lines().find_map(|line| {
         let mut fields = line.split(':');
         let name = fields.next()?;
-        let number = fields.nth(1)?.parse().ok()?;
-        wanted(name, number).then(|| (name.to_owned(), number))
+        let id = fields.nth(1)?.parse().ok()?;
+        wanted(name, id).then(|| (name.to_owned(), id))
     })
 }
 
@@ -52,7 +50,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_and_numbers_are_found_in_either_direction() {
+    fn account_names_and_ids_are_looked_up_in_both_directions() {
         assert_eq!(name(ACCOUNTS, 0).as_deref(), Some("root"));
         assert_eq!(number(GROUPS, "root"), Some(0));
         assert_eq!(number(ACCOUNTS, "nobody-of-that-name"), None);

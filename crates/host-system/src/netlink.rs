@@ -1,4 +1,4 @@
-//! Netlink requests that replace `nft` and `ip`: the elements of the gate's sets, and addresses with lifetimes.
+//! Netlink requests that replace `nft` and `ip`: changes to nftables sets, and addresses with lifetimes.
 //!
 //! Each start of those programs costs milliseconds of CPU time, and would be needed several times a second on a primary
 //! and in every step of a failover. The format is the kernel's public one (rtnetlink(7); libnftnl's `set_elem.c` for
@@ -40,15 +40,23 @@ const PERMANENT: u8 = 0x80;
 /// `IFA_F_NOPREFIXROUTE`: no route to the address's network is added.
 const NO_ROUTE: u32 = 0x200;
 
-/// A change to an nftables set.
+/// A change to an nftables set, such as the one that opens a database's client port.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change<'s> {
     /// Adds an element, which expires after `life` if that is given. An existing element keeps its expiry time.
-    Add { set: &'s str, key: Vec<u8>, life: Option<Duration> },
+    Add {
+        set: &'s str,
+        key: Vec<u8>,
+        life: Option<Duration>,
+    },
     /// Deletes an existing element.
-    Delete { set: &'s str, key: Vec<u8> },
-    /// Flushes the set.
-    Flush { set: &'s str },
+    Delete {
+        set: &'s str,
+        key: Vec<u8>,
+    },
+    Flush {
+        set: &'s str,
+    },
 }
 
 /// Applies the changes atomically, in one transaction.
@@ -75,7 +83,7 @@ pub(super) fn add_address(address: &Address, seconds: u32) -> io::Result<()> {
 pub(crate) fn remove_address(address: &Address) -> io::Result<()> {
     let mut message = Message::new(DELETE_ADDRESS, REQUEST | ACK, 1, &address.header());
     message.attribute(LOCAL, &address.bytes);
-    // With this the prefix must match too: an interface can have one address with several prefixes.
+    // This attribute makes the kernel match the prefix too: an interface can have one address with several prefixes.
     message.attribute(ADDRESS, &address.bytes);
     exchange(SockProtocol::NetlinkRoute, &message.done(), 1)
 }
@@ -119,12 +127,12 @@ fn transaction(table: &str, changes: &[Change<'_>]) -> Vec<u8> {
     // The family, a version, and the subsystem ID in network byte order.
     let frame = [0, 0, 0, u8::try_from(TABLES).unwrap_or_default()];
     let mut all = Message::new(BEGIN, REQUEST, 0, &frame).done();
-    for (number, change) in (1..).zip(changes) {
+    for (sequence, change) in (1..).zip(changes) {
         let (kind, flags, set) = match change {
             Change::Add { set, .. } => (NEW_ELEMENT, CREATE, set),
             Change::Delete { set, .. } | Change::Flush { set } => (DELETE_ELEMENT, 0, set),
         };
-        let mut message = Message::new(kind, REQUEST | ACK | flags, number, &[INET, 0, 0, 0]);
+        let mut message = Message::new(kind, REQUEST | ACK | flags, sequence, &[INET, 0, 0, 0]);
         message.attribute(1, &nul_terminated(table));
         message.attribute(2, &nul_terminated(set));
         if let Change::Add { key, .. } | Change::Delete { key, .. } = change {
@@ -177,24 +185,24 @@ fn hold_message(address: &Address, seconds: u32) -> Vec<u8> {
     message.attribute(ADDRESS, &address.bytes);
     // The preferred and the valid lifetime. The kernel sets the two timestamps.
     message.attribute(CACHE_INFO, &[seconds, seconds, 0, 0].map(u32::to_ne_bytes).concat());
-    // A prefix route would cut the host off when the host's address moves to a bridge and this one stays behind.
+    // A prefix route would break connectivity when the host's address moves to a bridge and this one stays behind.
     message.attribute(FLAGS, &(u32::from(flags) | NO_ROUTE).to_ne_bytes());
     message.done()
 }
 
 /// Sends messages, and checks that the kernel acknowledged the last one, and therefore all of them.
-fn exchange(protocol: SockProtocol, messages: &[u8], last: u32) -> io::Result<()> {
+fn exchange(protocol: SockProtocol, messages: &[u8], last_sequence: u32) -> io::Result<()> {
     let socket = socket(AddressFamily::Netlink, SockType::Raw, SockFlag::SOCK_CLOEXEC, protocol)?;
     let socket = socket.as_fd().as_raw_fd();
     send(socket, messages, MsgFlags::empty())?;
     let mut buffer = [0; 8192];
     // The replies are already queued when `send` returns.
     while let Ok(length) = recv(socket, &mut buffer, MsgFlags::MSG_DONTWAIT) {
-        for (number, errno) in parse_acks(buffer.get(..length).unwrap_or_default()) {
+        for (sequence, errno) in parse_acks(buffer.get(..length).unwrap_or_default()) {
             if errno != 0 {
                 return Err(io::Error::from_raw_os_error(errno));
             }
-            if number == last {
+            if sequence == last_sequence {
                 return Ok(());
             }
         }
@@ -206,11 +214,11 @@ fn exchange(protocol: SockProtocol, messages: &[u8], last: u32) -> io::Result<()
 fn parse_acks(mut bytes: &[u8]) -> Vec<(u32, i32)> {
     let mut found = vec![];
     let word = |bytes: &[u8], at: usize| Some(u32::from_ne_bytes(bytes.get(at..at + 4)?.try_into().ok()?));
-    while let (Some(length), Some(kind), Some(number)) = (word(bytes, 0), word(bytes, 4), word(bytes, 8)) {
+    while let (Some(length), Some(kind), Some(sequence)) = (word(bytes, 0), word(bytes, 4), word(bytes, 8)) {
         let [low, high, ..] = kind.to_ne_bytes();
         if u16::from_ne_bytes([low, high]) == ERROR {
             let errno = word(bytes, HEADER).map_or(0, |e| i32::from_ne_bytes(e.to_ne_bytes()));
-            found.push((number, errno.saturating_neg()));
+            found.push((sequence, errno.saturating_neg()));
         }
         let next = padded(usize::try_from(length).unwrap_or(usize::MAX)).max(HEADER);
         bytes = bytes.get(next..).unwrap_or_default();
@@ -218,7 +226,6 @@ fn parse_acks(mut bytes: &[u8]) -> Vec<(u32, i32)> {
     found
 }
 
-/// The length of a message header.
 const HEADER: usize = 16;
 
 fn padded(length: usize) -> usize {
@@ -233,10 +240,10 @@ fn nul_terminated(name: &str) -> Vec<u8> {
 struct Message(Vec<u8>);
 
 impl Message {
-    fn new(kind: u16, flags: u16, number: u32, header: &[u8]) -> Self {
+    fn new(kind: u16, flags: u16, sequence: u32, header: &[u8]) -> Self {
         let (kind, flags) = (kind.to_ne_bytes(), flags.to_ne_bytes());
-        // `done` fills in the length, and the kernel the sender.
-        Self([&[0; 4][..], &kind, &flags, &number.to_ne_bytes(), &[0; 4], header].concat())
+        // `finish` fills in the length, and the kernel the sender.
+        Self([&[0; 4][..], &kind, &flags, &sequence.to_ne_bytes(), &[0; 4], header].concat())
     }
 
     fn attribute(&mut self, kind: u16, value: &[u8]) {
@@ -298,28 +305,28 @@ mod tests {
     /// As `ip address replace` sends it.
     #[test]
     fn an_address_request_carries_its_lifetime() {
-        let four = Address { bytes: vec![10, 0, 0, 7], prefix: 24, interface: 2 };
+        let ipv4 = Address { bytes: vec![10, 0, 0, 7], prefix: 24, interface: 2 };
         assert_eq!(
-            hex(&hold_message(&four, 4)),
+            hex(&hold_message(&ipv4, 4)),
             "44000000 14000505 01000000 00000000 02180000 02000000 08000200 0a000007 08000100 0a000007 \
              14000600 04000000 04000000 00000000 00000000 08000800 00020000"
         );
-        let six = Address { bytes: vec![0xfd; 16], prefix: 64, interface: 2 };
+        let ipv6 = Address { bytes: vec![0xfd; 16], prefix: 64, interface: 2 };
         assert!(
-            hex(&hold_message(&six, 4)).starts_with("5c000000 14000505 01000000 00000000 0a400200 02000000 14000200")
+            hex(&hold_message(&ipv6, 4)).starts_with("5c000000 14000505 01000000 00000000 0a400200 02000000 14000200")
         );
-        assert!(hex(&hold_message(&six, 4)).ends_with("08000800 02020000"));
+        assert!(hex(&hold_message(&ipv6, 4)).ends_with("08000800 02020000"));
     }
 
     #[test]
     fn acknowledgements_are_parsed() {
-        let answer = |number: u32, errno: i32| {
-            let mut message = Message::new(ERROR, 0, number, &errno.to_ne_bytes());
+        let ack = |sequence: u32, errno: i32| {
+            let mut message = Message::new(ERROR, 0, sequence, &errno.to_ne_bytes());
             // The kernel echoes the request.
             message.attribute(1, &[0; 5]);
             message.done()
         };
-        assert_eq!(parse_acks(&[answer(1, 0), answer(2, -2)].concat()), [(1, 0), (2, 2)]);
+        assert_eq!(parse_acks(&[ack(1, 0), ack(2, -2)].concat()), [(1, 0), (2, 2)]);
         assert_eq!(parse_acks(&[0; 3]), []);
         assert_eq!(parse_acks(&[0; 40]), []);
     }
@@ -327,8 +334,8 @@ mod tests {
     /// The kernel rejects a request that is not permitted, or whose target does not exist.
     #[test]
     fn a_rejected_request_is_an_error() {
-        let nowhere = Address { bytes: vec![192, 0, 2, 1], prefix: 32, interface: 0x7fff_fff0 };
-        assert!(remove_address(&nowhere).is_err());
+        let nonexistent = Address { bytes: vec![192, 0, 2, 1], prefix: 32, interface: 0x7fff_fff0 };
+        assert!(remove_address(&nonexistent).is_err());
         assert!(change("quorate_no_such_table", &[Change::Flush { set: "none" }]).is_err());
     }
 }

@@ -17,7 +17,7 @@ pub fn run_in<T: Send>(address: IpAddr, work: impl FnOnce() -> T + Send) -> io::
         entries => entries?,
     };
     let search = || {
-        // Pods come and go meanwhile, and leave files that are no namespace.
+        // Pods that start or stop concurrently leave files that are not namespaces.
         for namespace in entries.flatten().filter_map(|entry| File::open(entry.path()).ok()) {
             match setns(&namespace, CloneFlags::CLONE_NEWNET) {
                 Ok(()) if crate::addresses::interface_of(address).is_some() => return Ok(Some(work())),

@@ -127,7 +127,7 @@ pub fn close_connections_from(peer: IpAddr, port: u16) -> Result<(), Error> {
     close_if_possible(&filter, |socket| socket.peer.ip() == peer && socket.local.port() == port)
 }
 
-/// For callers whose peers also recover by a timeout, so that an old kernel must not fail their work.
+/// Only logs a warning on a kernel that cannot close the connections, because the peers also recover by a timeout.
 fn close_if_possible(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> Result<(), Error> {
     if let Err(error) = close(filter, matches)? {
         tracing::warn!(%error, ?filter, "this kernel cannot close another process's connections");
@@ -156,44 +156,44 @@ pub fn shut_down(processes: impl IntoIterator<Item = u32>, matches: impl Fn(&Soc
     }
     for pid in processes {
         let Some(process) = Pid::from_raw(pid.cast_signed()) else { continue };
-        for (number, _) in procfs::open_sockets(pid).filter(|(_, inode)| inodes.contains(inode)) {
-            let socket = pidfd_open(process, PidfdFlags::empty())
-                .and_then(|it| pidfd_getfd(it, number, PidfdGetfdFlags::empty()));
+        for (fd, _) in procfs::open_sockets(pid).filter(|(_, inode)| inodes.contains(inode)) {
+            let socket =
+                pidfd_open(process, PidfdFlags::empty()).and_then(|it| pidfd_getfd(it, fd, PidfdGetfdFlags::empty()));
             match socket.and_then(|socket| shutdown(socket, Shutdown::Both)) {
                 // The connection or its process has already gone.
                 Err(Errno::BADF | Errno::NOTCONN | Errno::SRCH) => {}
-                ended => ended?,
+                result => result?,
             }
         }
     }
     Ok(())
 }
 
-/// VRRP router identifiers heard, by multicast or addressed to this host. The group is joined on the interface with
-/// the address `at`, or else on that of the default route.
-pub fn vrids(at: Option<IpAddr>) -> Option<Vec<u8>> {
+/// The VRRP router IDs (VRIDs) in advertisements, multicast or addressed to this host. The group is joined on the
+/// interface with `local_address`, or else on that of the default route.
+pub fn vrids(local_address: Option<IpAddr>) -> Option<Vec<u8>> {
     use rustix::net::{AddressFamily, Protocol, SocketType, recv, socket, sockopt};
     const VRRP: u32 = 112;
     let protocol = Protocol::from_raw(std::num::NonZeroU32::new(VRRP)?);
     let raw = socket(AddressFamily::INET, SocketType::RAW, Some(protocol)).ok()?;
     let group = Ipv4Addr::new(224, 0, 0, 18);
-    let interface = if let Some(IpAddr::V4(address)) = at { address } else { Ipv4Addr::UNSPECIFIED };
+    let interface = if let Some(IpAddr::V4(address)) = local_address { address } else { Ipv4Addr::UNSPECIFIED };
     let _ = sockopt::set_ip_add_membership(&raw, &group, &interface);
     sockopt::set_socket_timeout(&raw, sockopt::Timeout::Recv, Some(Duration::from_millis(100))).ok()?;
     let deadline = Instant::now() + VRRP_LISTEN;
-    let mut heard = Vec::new();
+    let mut ids = Vec::new();
     let mut packet = [0u8; 256];
     while Instant::now() < deadline {
         let Ok((length, _)) = recv(&raw, &mut packet[..], rustix::net::RecvFlags::empty()) else { continue };
         // The IP header's length is in words of four bytes; VRRP's second byte is the router identifier.
         let header = usize::from(packet[0] & 0x0f) * 4;
         if let Some(vrid) = packet.get(..length).and_then(|p| p.get(header + 1)) {
-            heard.push(*vrid);
+            ids.push(*vrid);
         }
     }
-    heard.sort_unstable();
-    heard.dedup();
-    Some(heard)
+    ids.sort_unstable();
+    ids.dedup();
+    Some(ids)
 }
 
 #[cfg(test)]
@@ -201,7 +201,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_established_connections_to_a_local_port_count() {
+    fn has_local_port_matches_only_local_ports_of_established_sockets() {
         let table = "  sl  local_address rem_address   st\n \
                      0: 0B00580A:1F90 00000000:0000 0A 0:0 0:0 0 0 0 1\n \
                      1: 0B00580A:A000 0C00580A:1F90 01 0:0 0:0 0 0 0 2\n \
@@ -222,7 +222,7 @@ IP address       HW type     Flags       HW address            Mask     Device
     }
 
     #[test]
-    fn proc_net_addresses_are_read() {
+    fn proc_net_addresses_are_parsed() {
         assert_eq!(socket_address("0100007F:0CEA", false), Some(SocketAddr::new(Ipv4Addr::LOCALHOST.into(), 3306)));
         assert_eq!(
             socket_address("00000000000000000000000001000000:0050", true),

@@ -30,12 +30,11 @@ pub fn reported_by(agent: SocketAddr) -> Option<NetworkReport> {
     serde_json::from_str(&response.ok().filter(|response| response.status == 200)?.body).ok()
 }
 
-/// The report of this host's agent.
 pub fn local() -> Option<NetworkReport> {
     reported_by((Ipv4Addr::LOCALHOST, AGENT_PORT).into())
 }
 
-/// The verdict on this host's link. While its agent is stopped, its `peers` still measure that link.
+/// The report on this host's link. While its agent is stopped, its `peers` still measure that link.
 pub fn own_link_report(host: &str, peers: impl FnOnce() -> Vec<IpAddr>) -> Option<NetworkReport> {
     local().or_else(|| from_peers(host, &peers()))
 }
@@ -45,7 +44,7 @@ pub fn from_peers(host: &str, peers: &[IpAddr]) -> Option<NetworkReport> {
     let (sender, reports) = mpsc::channel();
     for agent in peers.iter().flat_map(|peer| [SocketAddr::from((*peer, AGENT_PORT)); REQUESTS_PER_PEER]) {
         let sender = sender.clone();
-        // The first report counts. The other requests end by their own timeout.
+        // The first usable report is returned. The other requests time out by themselves.
         thread::spawn(move || reported_by(agent).map(|report| sender.send(report).is_ok()));
     }
     drop(sender);
@@ -90,7 +89,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_peer_stands_in_for_a_stopped_agent() {
+    fn a_peer_report_substitutes_for_a_stopped_agent() {
         // The host that `b` measures, the impaired host, whether the brick of `b` serves, and the result for `a`.
         for (measured, impaired, serves, expected) in [
             ("a", "a", true, Some((true, "bc"))),
@@ -113,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stalled_agent_is_not_a_black_hole() {
+    fn a_stalled_agent_is_not_an_mtu_black_hole() {
         let stalled = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         assert!(!drops_full_segment(stalled.local_addr().unwrap()).unwrap());
     }

@@ -15,12 +15,11 @@ use rustix::fs::inotify;
 use crate::{clock, command, procfs};
 
 const SYSTEMCTL_TIMEOUT: Duration = Duration::from_secs(20);
-/// Time allowed for a clean shutdown, which spares a database crash recovery at its next start.
+/// Time allowed for a clean shutdown, which avoids crash recovery at a database's next start.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often a missing cgroup is checked for. Starting a unit takes longer than this.
 const REWATCH_INTERVAL: Duration = Duration::from_millis(300);
 
-/// Whether the unit has a process.
 pub fn runs(unit: &str) -> bool {
     match fs::read_to_string(group(unit).join("cgroup.events")) {
         Ok(events) => events.lines().any(|l| l == "populated 1"),

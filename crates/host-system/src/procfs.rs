@@ -47,7 +47,7 @@ fn read_stat(pid: u32) -> Option<Stat> {
     Stat::from_file(format!("/proc/{pid}/stat")).ok()
 }
 
-/// The scheduler's view of a process or thread.
+/// Scheduler state and counters of a process or thread.
 pub struct Status {
     pub parent: u32,
     pub state: char,
@@ -125,7 +125,7 @@ pub fn systemd_path(line: &str) -> Option<&str> {
     matches!(kind, "" | "name=systemd").then_some(path)
 }
 
-/// Whether a line of `/proc/PID/cgroup` names a unit's group or one within.
+/// Whether a line of `/proc/PID/cgroup` is for this cgroup or a nested one.
 fn is_in_cgroup(line: &str, group: &str) -> bool {
     let rest = systemd_path(line).and_then(|path| path.strip_prefix(group));
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -140,7 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_state_follows_the_last_parenthesis() {
+    fn stat_is_parsed_with_parentheses_or_non_utf8_in_the_name() {
         let parse = |stat: &[u8]| Stat::from_read(stat).ok().map(|stat| Process::from_stat(&stat));
         let fields = b" T 1 7 7 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 4711 1 1 0 0 0 0 0 0 0 0 0 0 0 0 0";
         for name in [&b"7 (a) R (b))"[..], b"7 (\xff)"] {

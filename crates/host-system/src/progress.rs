@@ -40,13 +40,13 @@ pub fn record_vip_generation(store: &Store, generation: u64) -> Result<(), Error
 
 /// The recorded progress. For an unfinished run, it lists only the steps that have not completed.
 pub fn read_progress(store: &Store) -> Result<Progress, Error> {
-    let mut noted: Option<RunRecord> = store.read(BEGUN)?;
-    if let Some(RunRecord { begun, since_ms }) = &mut noted {
+    let mut record: Option<RunRecord> = store.read(BEGUN)?;
+    if let Some(RunRecord { begun, since_ms }) = &mut record {
         let done = journal::completed_steps(store, &begun.run, *since_ms);
         begun.steps.retain(|step| !done.contains(step));
         begun.under_way = lock::read_status(store)?.1.is_some_and(|holder| holder.run == begun.run);
     }
-    Ok(Progress { generation: generation_in(store.root(), GENERATION_FILE), begun: noted.map(|n| n.begun) })
+    Ok(Progress { generation: generation_in(store.root(), GENERATION_FILE), begun: record.map(|n| n.begun) })
 }
 
 /// The newest generation of the cluster file whose virtual IP assignments this host has.

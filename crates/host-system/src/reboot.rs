@@ -33,8 +33,8 @@ fn newer(path: &Path, running: &str) -> Option<String> {
 
 /// Schedules the reboot with a delay, so that the caller gets the reply before the connection closes.
 pub fn schedule() -> Result<(), Error> {
-    let order = ["--quiet", "--collect", "--on-active=1s", "systemctl", "reboot"];
-    command::succeed("systemd-run", &order, command::DEFAULT_TIMEOUT).map(drop)
+    let args = ["--quiet", "--collect", "--on-active=1s", "systemctl", "reboot"];
+    command::succeed("systemd-run", &args, command::DEFAULT_TIMEOUT).map(drop)
 }
 
 #[cfg(test)]
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_kernel_that_waits_for_a_reboot_is_known_by_its_file() {
+    fn a_pending_kernel_update_is_detected_from_the_vmlinuz_symlink() {
         let newer = |link: &str| newer(Path::new(link), "6.1.0-30-amd64");
         assert_eq!(newer("boot/vmlinuz-6.1.0-31-amd64").as_deref(), Some("6.1.0-31-amd64"));
         assert_eq!(newer("boot/vmlinuz-6.1.0-30-amd64"), None);

@@ -26,7 +26,8 @@ pub fn mode() -> &'static str {
     }
 }
 
-/// The administrator's equivalences of the configured policy, if that is installed. The file itself may be missing.
+/// The path of the configured policy's file of local path equivalences, if the policy is installed. The file itself may
+/// be missing.
 pub(crate) fn equivalence_file() -> Option<PathBuf> {
     let config = fs::read_to_string("/etc/selinux/config").ok()?;
     let directory = Path::new("/etc/selinux").join(policy_name(&config)).join("contexts/files");
@@ -60,7 +61,8 @@ pub(crate) fn image_settings() -> Vec<String> {
     version.flatten().map(|output| image_settings_for(&output.stdout)).unwrap_or_default()
 }
 
-/// The unit has the journal's directory. systemd 257 would also mount each socket in it, which Red Hat's policy denies.
+/// The unit already mounts the journal's directory. systemd 257 would also mount each socket in it, which Red Hat's
+/// policy denies.
 fn image_settings_for(version: &str) -> Vec<String> {
     let number = version.split(|c: char| !c.is_ascii_digit()).find_map(|digits| digits.parse::<u32>().ok());
     number.filter(|number| *number >= 257).map(|_| "BindLogSockets=no".to_owned()).into_iter().collect()
@@ -86,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn the_policy_is_the_configured_one() {
+    fn the_policy_name_is_parsed_and_defaults_to_targeted() {
         for (config, name) in [
             ("SELINUX=enforcing\n# SELINUXTYPE= can take one of these values\nSELINUXTYPE=default \n", "default"),
             ("SELINUX=enforcing\n", "targeted"),

@@ -1,4 +1,4 @@
-//! The status of the shared storage's mount, for every subject that uses it.
+//! The status of the shared storage's mount, for all drivers that use it.
 //!
 //! The storage driver publishes this status in files. Nothing here accesses the mount, which may hang.
 
@@ -26,7 +26,7 @@ pub const ATTEMPT_FILE: &str = "/run/quorate-mount/attempt.json";
 pub struct MountStatus {
     /// When the probe round ended.
     pub at: Duration,
-    /// Why nothing can be written.
+    /// Why the mount is not writable.
     pub failure: Option<Note>,
     pub unreached: Vec<String>,
     #[serde(default)]
@@ -69,7 +69,6 @@ pub fn is_own_mount(mount: &Mount) -> bool {
     is_shared(mount) && mount.root == Path::new("/")
 }
 
-/// Where the storage is mounted.
 pub fn mount_point() -> Option<PathBuf> {
     let attempt = attempt();
     let ours =
@@ -86,29 +85,29 @@ pub fn probe() -> ProbeResult {
     if let Some(note) = hold_reason() {
         return ProbeResult::bad(note);
     }
-    if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::active).find(|runs| !runs.ok) {
+    if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::active).find(|result| !result.ok) {
         return stopped;
     }
     assess_status(read(Path::new(STATUS_FILE)), clock::now(), attempt().map(|attempt| attempt.source))
 }
 
 /// `export` is the source of an NFS mount.
-fn assess_status(seen: Option<MountStatus>, now: Duration, export: Option<String>) -> ProbeResult {
-    let Some(seen) = seen else { return ProbeResult::bad(Note::new("mount-missing")) };
-    let silent = now.saturating_sub(seen.at);
-    if silent > PROBE_INTERVAL + PROBE_TIMEOUT {
+fn assess_status(status: Option<MountStatus>, now: Duration, export: Option<String>) -> ProbeResult {
+    let Some(status) = status else { return ProbeResult::bad(Note::new("mount-missing")) };
+    let age = now.saturating_sub(status.at);
+    if age > PROBE_INTERVAL + PROBE_TIMEOUT {
         let hangs = export.map_or(Note::new("mount-hangs"), |export| Note::new("export-hangs").with("export", export));
-        ProbeResult::bad(hangs.with("seconds", silent.as_secs()))
-    } else if let Some(failure) = seen.failure {
+        ProbeResult::bad(hangs.with("seconds", age.as_secs()))
+    } else if let Some(failure) = status.failure {
         ProbeResult::bad(failure)
-    } else if let Some(disk) = seen.disk {
+    } else if let Some(disk) = status.disk {
         disk::assess_usage(&disk.mount, &disk)
     } else {
-        let works = ProbeResult { note: seen.names, ..ProbeResult::good() };
-        works
-            .reading("unreached", seen.unreached.len())
-            .reading(BEHIND, seen.unreached.join(" "))
-            .reading(LOST_LOCKS, seen.lost_locks.join(", "))
+        let result = ProbeResult { note: status.names, ..ProbeResult::good() };
+        result
+            .reading("unreached", status.unreached.len())
+            .reading(BEHIND, status.unreached.join(" "))
+            .reading(LOST_LOCKS, status.lost_locks.join(", "))
     }
 }
 
@@ -117,30 +116,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_recent_write_counts() {
-        let well =
+    fn a_stale_or_failed_mount_status_fails_the_probe() {
+        let healthy =
             MountStatus { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], ..MountStatus::default() };
-        let judged = |seen: &MountStatus, now: u64| {
+        let assess = |seen: &MountStatus, now: u64| {
             let result = assess_status(Some(seen.clone()), Duration::from_secs(now), None);
             result.note.map_or_else(|| result.readings[BEHIND].clone(), |note| note.to_string())
         };
-        assert_eq!(judged(&well, 102), "b");
-        assert_eq!(judged(&well, 104), "mount-hangs seconds=4");
-        assert_eq!(judged(&MountStatus { failure: Some(Note::new("mount-fails")), ..well }, 100), "mount-fails");
+        assert_eq!(assess(&healthy, 102), "b");
+        assert_eq!(assess(&healthy, 104), "mount-hangs seconds=4");
+        assert_eq!(assess(&MountStatus { failure: Some(Note::new("mount-fails")), ..healthy }, 100), "mount-fails");
     }
 
     #[test]
     fn a_hung_or_filling_export_is_reported() {
-        let said = |free: u64, now: u64| {
+        let assess = |free: u64, now: u64| {
             let disk = Some(Disk { size: 100 << 30, free, ..Disk::default() });
             let seen = MountStatus { at: Duration::from_secs(100), disk, ..MountStatus::default() };
             let result = assess_status(Some(seen), Duration::from_secs(now), Some("nas:/data".to_owned()));
             (result.ok, result.note.map(|note| note.code).unwrap_or_default())
         };
-        assert_eq!(said(50 << 30, 101), (true, String::new()));
-        assert_eq!(said(5 << 30, 101), (true, "disk-filling".to_owned()));
-        assert_eq!(said(0, 101), (false, "disk-full".to_owned()));
-        assert_eq!(said(50 << 30, 104), (false, "export-hangs".to_owned()));
+        assert_eq!(assess(50 << 30, 101), (true, String::new()));
+        assert_eq!(assess(5 << 30, 101), (true, "disk-filling".to_owned()));
+        assert_eq!(assess(0, 101), (false, "disk-full".to_owned()));
+        assert_eq!(assess(50 << 30, 104), (false, "export-hangs".to_owned()));
     }
 
     #[test]

@@ -86,7 +86,7 @@ impl Challenge {
         verify_server_cert_signed_by_trust_anchor(&parsed, &trust.roots().ok()?, intermediates, time, algorithms)
             .ok()?;
         verify_server_name(&parsed, &ServerName::from(peer)).ok()?;
-        // A console's certificate also names its host, but is only for serving.
+        // A console's certificate also contains its host's address, but is valid only for server authentication.
         fields.extended_key_usage().ok()?.filter(|usage| usage.value.client_auth)?;
         let key: &[u8] = &fields.public_key().subject_public_key.data;
         let signature = STANDARD.decode(&signed.signature).ok()?;
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn trust_follows_a_ca_rotation_and_ignores_expiry() {
+    fn verification_follows_a_ca_rotation_and_ignores_expiry() {
         let (_old_directory, old) = issue(OffsetDateTime::now_utc() - time::Duration::days(400));
         let (_new_directory, new) = issue(OffsetDateTime::now_utc());
         let roots = [&old, &new].map(|trust| fs::read_to_string(&trust.ca).unwrap());

@@ -10,10 +10,10 @@ use crate::procfs::Status;
 
 const STALLS: usize = 3;
 const WINDOW: Duration = Duration::from_secs(30);
-/// How long the verdict outlasts the last stall.
+/// How long after its last stall a unit still counts as stalling.
 const HOLD: Duration = Duration::from_secs(60);
 
-/// If a process of the unit is suspended now, its number of context switches, which distinguishes one suspension from the next.
+/// If a process of the unit is suspended, returns its context switch count, which identifies this suspension.
 pub fn suspension(unit: &str) -> Option<u64> {
     processes::ids(unit).into_iter().find_map(|process| {
         let status = Status::read(format!("/proc/{process}"))?;
@@ -36,9 +36,9 @@ impl StallDetector {
             self.stalls.push_front(now);
             self.stalls.truncate(STALLS);
         }
-        let begins = self.stalls.get(STALLS - 1).is_some_and(|oldest| now < *oldest + WINDOW);
-        let lasts = self.stalls.front().is_some_and(|newest| now < *newest + HOLD);
-        self.since = self.since.or(begins.then_some(now)).filter(|_| lasts);
+        let reached_threshold = self.stalls.get(STALLS - 1).is_some_and(|oldest| now < *oldest + WINDOW);
+        let is_recent = self.stalls.front().is_some_and(|newest| now < *newest + HOLD);
+        self.since = self.since.or(reached_threshold.then_some(now)).filter(|_| is_recent);
         self.since.map(|since| now.saturating_sub(since))
     }
 }
@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_repeated_suspensions_count() {
+    fn three_suspensions_within_the_window_count_as_stalling() {
         let mut detector = StallDetector::default();
         for (second, suspension, expected, case) in [
             (0, Some(1), None, "suspended"),
@@ -60,8 +60,8 @@ mod tests {
             (102, None, Some(59), "hold"),
             (103, None, None, "recovered"),
         ] {
-            let lasted = detector.update(suspension, Duration::from_secs(second));
-            assert_eq!(lasted.map(|lasted| lasted.as_secs()), expected, "{case}");
+            let duration = detector.update(suspension, Duration::from_secs(second));
+            assert_eq!(duration.map(|duration| duration.as_secs()), expected, "{case}");
         }
     }
 }

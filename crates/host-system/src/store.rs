@@ -91,7 +91,7 @@ pub struct StoreGuard<'a> {
 }
 
 impl Store {
-    /// The store under this directory, which need not exist yet.
+    /// The directory need not exist yet.
     pub fn new(root: impl Into<PathBuf>) -> Self {
         Self { root: root.into(), mutex: Arc::default() }
     }
@@ -140,12 +140,12 @@ impl Store {
     }
 
     /// Records the fingerprints of the applied desired state, by resource key.
-    pub fn record_fingerprints(&self, mut left: BTreeMap<String, String>) -> Result<(), Error> {
+    pub fn record_fingerprints(&self, mut fingerprints: BTreeMap<String, String>) -> Result<(), Error> {
         let _guard = self.lock();
         let Some(mut manifest) = self.manifest()? else { return Ok(()) };
         let mut changed = false;
         for entry in &mut manifest.entries {
-            let fingerprint = left.remove(&entry.key).filter(|f| entry.left.as_ref() != Some(f));
+            let fingerprint = fingerprints.remove(&entry.key).filter(|f| entry.left.as_ref() != Some(f));
             if fingerprint.is_some() {
                 entry.left = fingerprint;
                 changed = true;
@@ -188,10 +188,10 @@ impl Store {
     /// Records a pending restart or reload before a file changes. A restart takes precedence over a reload.
     pub fn add_pending_effect(&self, unit: &str, effect: UnitEffect) -> Result<(), Error> {
         let _guard = self.lock();
-        let mut debts = self.pending_effects()?;
-        let pending = debts.entry(unit.to_owned()).or_insert(effect);
+        let mut effects = self.pending_effects()?;
+        let pending = effects.entry(unit.to_owned()).or_insert(effect);
         *pending = (*pending).max(effect);
-        self.write("debts.json", &debts)
+        self.write("debts.json", &effects)
     }
 
     /// Records that the unit has started with its current configuration, and clears its pending restart or reload.
@@ -209,8 +209,8 @@ impl Store {
 
     pub fn clear_pending_effect(&self, unit: &str) -> Result<(), Error> {
         let _guard = self.lock();
-        let mut debts = self.pending_effects()?;
-        if debts.remove(unit).is_some() { self.write("debts.json", &debts) } else { Ok(()) }
+        let mut effects = self.pending_effects()?;
+        if effects.remove(unit).is_some() { self.write("debts.json", &effects) } else { Ok(()) }
     }
 
     pub fn state(&self) -> Result<Option<ClusterState>, Error> {
@@ -221,7 +221,7 @@ impl Store {
     pub fn set_state(&self, state: &ClusterState) -> Result<(), Error> {
         let replaced = self.state().ok().flatten().filter(|present| present.generation < state.generation);
         self.write("state.json", state)?;
-        // The archive is only for reference: it must not fail a commit, or take the disk space that one needs.
+        // The archive is only for reference: it must not fail a commit, or use disk space that a commit needs.
         let _ = replaced.map(|replaced| self.archive(&replaced.revision()));
         Ok(())
     }
@@ -391,7 +391,7 @@ mod tests {
     }
 
     #[test]
-    fn a_manifest_of_the_first_format_is_read() {
+    fn a_format_1_manifest_is_still_readable() {
         let text = include_str!("../../wire/fixtures/format-1/node3.manifest.json");
         let manifest: Manifest = serde_json::from_str(text).unwrap();
         assert_eq!(manifest.cluster, "demo");

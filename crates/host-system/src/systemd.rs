@@ -12,7 +12,6 @@ use crate::{Error, command};
 /// systemd's own limit for generators, which a reload runs.
 const RELOAD_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// Makes systemd read all units again.
 pub fn reload() -> Result<(), Error> {
     command::succeed("systemctl", &["daemon-reload"], RELOAD_TIMEOUT).map(drop)
 }
@@ -37,15 +36,16 @@ pub fn has_stop_job(name: &str) -> bool {
     jobs.is_ok_and(|jobs| jobs.stdout.lines().any(|job| job.split_whitespace().nth(2) == Some("stop")))
 }
 
-/// For a daemon with `WatchdogSec=`. systemd 239 ignores `WatchdogSignal=SIGKILL` and sends SIGABRT, so the restart would
-/// wait for a core dump, which also contains keys. The kernel ignores a limit of 0 if dumps go to a program, but not one of 1.
+/// For a daemon with `WatchdogSec=`. systemd 239 ignores `WatchdogSignal=SIGKILL` and sends SIGABRT, so the restart
+/// would wait for a core dump, which also contains keys. The limit is 1 because the kernel ignores 0 if dumps are piped
+/// to a program.
 pub fn disable_core_dumps() {
     let limit = Rlimit { current: Some(1), ..getrlimit(Resource::Core) };
     // This fails only if the hard limit is 0, with which no dump is stored either.
     let _ = setrlimit(Resource::Core, limit);
 }
 
-/// Changes with each start of a unit; `None` while it is stopped.
+/// The unit's invocation ID, which changes with each start; `None` while it is stopped.
 pub fn invocation(name: &str) -> Option<std::path::PathBuf> {
     fs::read_link(format!("/run/systemd/units/invocation:{name}")).ok()
 }
@@ -59,21 +59,23 @@ pub fn unit(name: &str) -> UnitFacts {
 pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
     // Takes a third of the time of `show`, for which systemd computes every property of each unit.
     let list = [&["list-units", "--all", "--plain", "--no-legend", "--full", "--"], names].concat();
-    let answer = command::succeed("systemctl", &list, command::DEFAULT_TIMEOUT);
-    let mut units = answer.as_ref().map(|o| parse_unit_list(&o.stdout)).unwrap_or_default();
+    let output = command::succeed("systemctl", &list, command::DEFAULT_TIMEOUT);
+    let mut units = output.as_ref().map(|o| parse_unit_list(&o.stdout)).unwrap_or_default();
     // A unit that systemd has not loaded is not running.
-    for name in names.iter().filter(|name| answer.is_ok() && has_own_file(name)) {
-        let at_rest = || UnitFacts { exists: true, enabled: enabled(name), active: "inactive".to_owned() };
-        units.entry((*name).to_owned()).or_insert_with(at_rest);
+    for name in names.iter().filter(|name| output.is_ok() && has_own_file(name)) {
+        let inactive = || UnitFacts { exists: true, enabled: enabled(name), active: "inactive".to_owned() };
+        units.entry((*name).to_owned()).or_insert_with(inactive);
     }
     // The remaining names may be aliases.
     let rest: Vec<_> = names.iter().copied().filter(|name| !units.contains_key(*name)).collect();
     if !rest.is_empty() {
         // The output has one paragraph for each unit, in the order of the arguments.
         let text = show_output(&rest);
-        let shown = text.split("\n\n").map(properties);
+        let unit_properties = text.split("\n\n").map(properties);
         units.extend(
-            rest.iter().zip(shown).map(|(name, shown)| ((*name).to_owned(), facts_from_properties(name, &shown))),
+            rest.iter()
+                .zip(unit_properties)
+                .map(|(name, values)| ((*name).to_owned(), facts_from_properties(name, &values))),
         );
     }
     units
@@ -96,12 +98,11 @@ fn parse_unit_list(text: &str) -> BTreeMap<String, UnitFacts> {
     text.lines().filter_map(unit).collect()
 }
 
-/// Converts a unit's properties to facts.
-pub fn facts_from_properties(name: &str, shown: &BTreeMap<String, String>) -> UnitFacts {
+pub fn facts_from_properties(name: &str, properties: &BTreeMap<String, String>) -> UnitFacts {
     UnitFacts {
-        exists: shown.get("LoadState").is_some_and(|s| s != "not-found"),
+        exists: properties.get("LoadState").is_some_and(|s| s != "not-found"),
         enabled: enabled(name),
-        active: shown.get("ActiveState").cloned().unwrap_or_default(),
+        active: properties.get("ActiveState").cloned().unwrap_or_default(),
     }
 }
 
@@ -117,7 +118,7 @@ fn enabled(name: &str) -> bool {
         .any(|root| fs::read_dir(root).into_iter().flatten().flatten().any(|d| linked(&d)))
 }
 
-/// The properties that matter here.
+/// The unit's properties that Quorate uses, from `systemctl show`.
 pub fn show(name: &str) -> BTreeMap<String, String> {
     properties(&show_output(&[name]))
 }
@@ -142,8 +143,8 @@ mod tests {
         let units = parse_unit_list(
             "a.service loaded activating start start An example\nb.socket not-found inactive dead b.socket\n\n",
         );
-        let said: Vec<_> =
+        let parsed: Vec<_> =
             units.iter().map(|(name, unit)| (name.as_str(), unit.exists, unit.active.as_str())).collect();
-        assert_eq!(said, [("a.service", true, "activating"), ("b.socket", false, "inactive")]);
+        assert_eq!(parsed, [("a.service", true, "activating"), ("b.socket", false, "inactive")]);
     }
 }

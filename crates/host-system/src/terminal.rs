@@ -11,18 +11,19 @@ use secret::Secret;
 /// The kernel truncates longer lines.
 const MAX_LINE_BYTES: usize = 4095;
 
-/// A pseudo-terminal on which the line has been typed. The program reads it from the file while the other end is open.
+/// Opens a pseudo-terminal with `line` as pending input. The master must stay open while the program reads from the
+/// file.
 pub(crate) fn with_line(line: &Secret) -> io::Result<(PtyMaster, File)> {
     if line.expose().len() >= MAX_LINE_BYTES || line.expose().contains(char::is_control) {
         return Err(io::Error::other("the password is too long or contains a control character"));
     }
-    let mut keyboard = posix_openpt(OFlag::O_RDWR | OFlag::O_NOCTTY | OFlag::O_CLOEXEC)?;
-    grantpt(&keyboard)?;
-    unlockpt(&keyboard)?;
+    let mut master = posix_openpt(OFlag::O_RDWR | OFlag::O_NOCTTY | OFlag::O_CLOEXEC)?;
+    grantpt(&master)?;
+    unlockpt(&master)?;
     let terminal =
-        File::options().read(true).write(true).custom_flags(OFlag::O_NOCTTY.bits()).open(ptsname_r(&keyboard)?)?;
-    writeln!(keyboard, "{}", line.expose())?;
-    Ok((keyboard, terminal))
+        File::options().read(true).write(true).custom_flags(OFlag::O_NOCTTY.bits()).open(ptsname_r(&master)?)?;
+    writeln!(master, "{}", line.expose())?;
+    Ok((master, terminal))
 }
 
 #[cfg(test)]

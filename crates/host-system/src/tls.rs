@@ -70,7 +70,7 @@ impl Trust {
             .map_err(certificate_error)
     }
 
-    /// The client side of [`Self::server_despite_clock`].
+    /// The client side of [`Self::skew_tolerant_server`].
     pub fn client_despite_clock(&self) -> Result<ClientConfig, Error> {
         let (chain, key) = self.certificate_and_key()?;
         ClientConfig::builder_with_details(

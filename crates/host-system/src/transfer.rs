@@ -55,7 +55,7 @@ impl Meter {
 
     fn publish(&mut self) {
         self.published = Instant::now();
-        // A probe may hold the lock for a moment, so every update requests it again.
+        // A probe may briefly hold the lock, so every update tries to acquire it.
         if let Some(file) = self.file.as_ref().filter(|file| file.try_lock().is_ok()) {
             // A fixed width replaces the previous record in one write.
             let _ = file.write_all_at(format!("{:20} {:20}\n", self.done, self.total.unwrap_or(0)).as_bytes(), 0);

@@ -1,4 +1,4 @@
-//! Which upstream releases this host's units use.
+//! Detects the upstream releases that this host's units use.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,8 @@ use crate::resources::unit;
 const ETCD_UNIT: &str = components::ETCD_UNITS[1];
 const CONTAINERD_UNIT: &str = "containerd.service";
 
-/// The version that runs, or else the one that the unit would start or was last started with. `None` for a package.
+/// The running version, or else the one that the unit would start or was last started with. `None` if a distribution
+/// package is used.
 pub fn in_use(project: Project) -> Option<String> {
     let (unit, selected) = match project {
         Project::Etcd => (ETCD_UNIT, configured_etcd()),
@@ -26,22 +27,22 @@ pub fn in_use(project: Project) -> Option<String> {
 
 /// Whether a unit runs this version, or would at its next start. The two differ during a change and after an interrupted one.
 pub fn is_needed(project: Project, version: &str) -> bool {
-    let names_it = |file: &str| {
+    let references_version = |file: &str| {
         let text = fs::read_to_string(Path::new(unit::DIRECTORY).join(file));
         text.is_ok_and(|text| text.contains(&project.directory(version)))
     };
     [in_use(project), linked(project)].iter().flatten().any(|used| used == version)
-        || names_it(ETCD_UNIT)
-        || names_it(&format!("{CONTAINERD_UNIT}.d/quorate.conf"))
+        || references_version(ETCD_UNIT)
+        || references_version(&format!("{CONTAINERD_UNIT}.d/quorate.conf"))
 }
 
-/// The versions that have a directory.
+/// The versions that are unpacked on this host.
 pub fn installed(project: Project) -> Vec<String> {
     let entries = fs::read_dir(wire::kubernetes::RELEASES).into_iter().flatten().flatten();
     entries.filter_map(|entry| project.version_of(&entry.path())).collect()
 }
 
-/// The version that containerd was last started with.
+/// The target version of the project's symlink. For containerd, that is the version it was last started with.
 fn linked(project: Project) -> Option<String> {
     project.version_of(&fs::read_link(project.link()).ok()?)
 }
@@ -54,9 +55,9 @@ pub fn configured_etcd() -> Option<String> {
 }
 
 fn main_program(unit: &str) -> Option<PathBuf> {
-    let shown =
+    let output =
         command::run("systemctl", &["show", "--property=MainPID", "--value", unit], command::DEFAULT_TIMEOUT).ok()?;
-    let words = fs::read_to_string(format!("/proc/{}/cmdline", shown.stdout.trim().parse::<u32>().ok()?)).ok()?;
+    let cmdline = fs::read_to_string(format!("/proc/{}/cmdline", output.stdout.trim().parse::<u32>().ok()?)).ok()?;
     // Until it executes the program, the process is a copy of systemd with a name in parentheses.
-    words.split('\0').next().filter(|program| program.starts_with('/')).map(PathBuf::from)
+    cmdline.split('\0').next().filter(|program| program.starts_with('/')).map(PathBuf::from)
 }

@@ -13,7 +13,6 @@ use crate::addresses::{self, Assignment};
 use crate::netlink::{self, Address};
 use crate::{Error, clock};
 
-/// A virtual IP.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Vip {
     pub address: IpAddr,
@@ -30,10 +29,10 @@ impl Vip {
 
     /// Holds the address until `until`, rounded up to a second. Calling it again before then extends the lifetime.
     pub fn hold(&self, until: Duration) -> Result<(), Error> {
-        // A permanent copy gets a lifetime here, and may then expire.
+        // A permanent assignment gets a lifetime here. Its expiry must not remove the secondary addresses.
         self.copies().iter().flatten().for_each(Assignment::protect_secondaries);
-        let life = seconds(until.saturating_sub(clock::now()));
-        netlink::add_address(&self.on_link()?, life).map_err(|e| self.failed(&e))
+        let lifetime = seconds(until.saturating_sub(clock::now()));
+        netlink::add_address(&self.on_link()?, lifetime).map_err(|e| self.failed(&e))
     }
 
     /// Removes the address without notifying its clients. Another program may have copied it to other interfaces.
@@ -62,8 +61,8 @@ impl Vip {
 }
 
 /// The kernel counts address lifetimes in seconds, and treats 0 as expired.
-fn seconds(left: Duration) -> u32 {
-    let whole = left.as_secs() + u64::from(left.subsec_nanos() > 0);
+fn seconds(remaining: Duration) -> u32 {
+    let whole = remaining.as_secs() + u64::from(remaining.subsec_nanos() > 0);
     // `u32::MAX` would mean forever.
     u32::try_from(whole.max(1)).unwrap_or(u32::MAX - 1)
 }
@@ -154,14 +153,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lifetime_is_rounded_up() {
+    fn a_vip_lifetime_is_rounded_up_to_whole_seconds() {
         assert_eq!(seconds(Duration::from_millis(3500)), 4);
         assert_eq!(seconds(Duration::from_secs(3)), 3);
         assert_eq!(seconds(Duration::ZERO), 1);
     }
 
     #[test]
-    fn an_ipv6_announcement_is_an_overriding_advertisement() {
+    fn an_ipv6_announcement_is_a_neighbour_advertisement_with_override() {
         let frame = advertisement([2, 0, 0, 0, 0, 9], "fd00::7".parse().unwrap());
         assert_eq!(frame.len(), 14 + 40 + 32);
         assert_eq!(&frame[..14], &[0x33, 0x33, 0, 0, 0, 1, 2, 0, 0, 0, 0, 9, 0x86, 0xdd]);

@@ -1,4 +1,4 @@
-//! Which certificates an agent accepts from a console, and that a console's certificate is good for nothing else.
+//! Tests which console certificates an agent accepts, and that they cannot authenticate as an agent.
 
 #![allow(clippy::unwrap_used)] // also in helpers of tests
 
@@ -29,7 +29,7 @@ fn handshake(client: ClientConfig, server: ServerConfig) -> Result<(), rustls::E
 }
 
 #[test]
-fn an_agent_accepts_only_the_consoles_of_its_cluster_and_only_as_consoles() {
+fn console_mtls_accepts_only_own_consoles_and_agent_mtls_rejects_them() {
     let (now, subjects, directory) = (OffsetDateTime::now_utc(), ["a".to_owned()], tempfile::tempdir().unwrap());
     let [root, other_root] = [(); 2].map(|()| pki::new_root("demo", now).unwrap());
     let [own, foreign] = [&root, &other_root].map(|root| pki::new_intermediate("demo", root, now).unwrap());

@@ -16,9 +16,9 @@ use crate::probes::{self, delegated_login};
 
 /// Each round opens a connection from every node to an API server.
 const INTERVAL: Duration = Duration::from_secs(30);
-/// How soon a command's request for a login is noticed.
+/// Poll interval for login probes that a CLI command has requested.
 const LOGIN_POLL: Duration = Duration::from_millis(200);
-/// How soon a changed login probe takes effect.
+/// Interval at which the login probe's configuration is reloaded.
 const LOGIN_RELOAD: Duration = Duration::from_secs(2);
 const REPAIR_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -90,18 +90,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_agent_sees_the_last_published_result() {
+    fn a_delegated_probe_returns_the_last_published_result() {
         let directory = tempfile::tempdir().unwrap();
-        let holding = |address: &str| {
+        let address_probe = |address: &str| {
             let kind = Box::new(ProbeKind::Has { address: address.parse().unwrap() });
             let kind = ProbeKind::Delegated { path: directory.path().join("note.json"), kind };
             Probe { component: "vip".to_owned(), name: "has".to_owned(), kind }
         };
-        let passes = || probes::run_all(&[holding("127.0.0.1")])[0].ok;
+        let passes = || probes::run_all(&[address_probe("127.0.0.1")])[0].ok;
         assert!(passes());
-        publish(&holding("192.0.2.1")).unwrap();
+        publish(&address_probe("192.0.2.1")).unwrap();
         assert!(!passes());
-        publish(&holding("127.0.0.1")).unwrap();
+        publish(&address_probe("127.0.0.1")).unwrap();
         assert!(passes());
     }
 }

@@ -16,7 +16,7 @@ use crate::queries;
 
 /// Gathers the facts. The queries run in parallel.
 pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
-    let begun = Instant::now();
+    let started = Instant::now();
     let answers = queries::answer_all(wanted);
     // Listing the ports is expensive: it scans the kernel's connection table and every process's open files.
     let needs_ports = wanted.iter().any(|query| matches!(query, FactQuery::Firewall(_)));
@@ -40,7 +40,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         kernel: text("/proc/sys/kernel/osrelease"),
         memory_mib: memory_mib(),
         disk_free_mib: disk_free_mib("/var/lib"),
-        worked_ms: i64::try_from(begun.elapsed().as_millis()).unwrap_or(0),
+        worked_ms: i64::try_from(started.elapsed().as_millis()).unwrap_or(0),
         clock_ms: clock::now_ms(),
         interfaces: interfaces(),
         mtus: mtus(),

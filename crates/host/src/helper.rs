@@ -84,7 +84,6 @@ pub fn serve() -> ExitCode {
 struct Connection {
     /// The token of the run lock that this connection acquired, or 0.
     token: AtomicU64,
-    /// The CLI has disconnected.
     ended: AtomicBool,
 }
 
@@ -102,7 +101,7 @@ fn is_lock_granted(reply: &Reply) -> bool {
     matches!(reply, Reply::Lock(LockGrant::Granted) | Reply::Comparison { lock: Some(LockGrant::Granted), .. })
 }
 
-/// The token with which a request wants to take the lock.
+/// The fencing token of a request that acquires the lock.
 fn requested_token(request: &Request) -> Option<u64> {
     match request {
         Request::Lock(LockRequest::Acquire { token, .. })
@@ -295,8 +294,8 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
 
 fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
     match request {
-        SnapshotRequest::Take(of) => {
-            let client = host_etcd::Client::new(&if of == EtcdInstance::Cluster {
+        SnapshotRequest::Take(instance) => {
+            let client = host_etcd::Client::new(&if instance == EtcdInstance::Cluster {
                 host_etcd::local_access()
             } else {
                 host_etcd::kubernetes_access()
@@ -334,14 +333,14 @@ struct Progress {
 }
 
 impl Progress {
-    fn set_activity(&self, doing: String) {
-        *self.doing.lock().unwrap_or_else(PoisonError::into_inner) = doing;
+    fn set_activity(&self, activity: String) {
+        *self.doing.lock().unwrap_or_else(PoisonError::into_inner) = activity;
     }
 }
 
-fn act_within_limit(store: &Store, act: StepRequest, connection: &Arc<Connection>) -> StepResult {
-    let begun = Instant::now();
-    let limit = Duration::from_millis(act.timeout_ms);
+fn act_within_limit(store: &Store, step: StepRequest, connection: &Arc<Connection>) -> StepResult {
+    let started = Instant::now();
+    let limit = Duration::from_millis(step.timeout_ms);
     let progress = Arc::new(Progress {
         doing: Mutex::default(),
         warnings: Mutex::default(),
@@ -353,96 +352,96 @@ fn act_within_limit(store: &Store, act: StepRequest, connection: &Arc<Connection
         let (store, progress) = (store.clone(), Arc::clone(&progress));
         thread::spawn(move || {
             let mut changed = Vec::new();
-            let failure = perform(&store, &act, &progress, &mut changed).err().map(|e| e.note());
+            let failure = perform(&store, &step, &progress, &mut changed).err().map(|e| e.note());
             let _ = sender.send((changed, failure));
         });
     }
     let (changed, failure) = receiver.recv_timeout(limit).unwrap_or_else(|_| {
         progress.cancelled.store(true, Ordering::SeqCst);
-        let doing = progress.doing.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        (vec![], Some(Note::new(code::STEP_TIMEOUT).with("seconds", limit.as_secs()).with("doing", doing)))
+        let activity = progress.doing.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        (vec![], Some(Note::new(code::STEP_TIMEOUT).with("seconds", limit.as_secs()).with("doing", activity)))
     });
     let warnings = progress.warnings.lock().unwrap_or_else(PoisonError::into_inner).clone();
-    StepResult { changed, failure, warnings, took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX) }
+    StepResult { changed, failure, warnings, took_ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX) }
 }
 
-fn perform(store: &Store, act: &StepRequest, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
-    lock::check_fencing_token(store, act.token)?;
-    journal::append(store, &act.run, &act.step, Outcome::Intent)?;
-    pause_for_test(act, Breakpoint::BeforeAction);
-    let outcome = apply_all(store, act, progress, changed).map_err(|error| blame_settings(act, error));
-    // After a lost lock, the staged files are those of the next run.
-    if act.resources.iter().any(|r| matches!(r, Resource::Upload(_)))
-        && lock::check_fencing_token(store, act.token).is_ok()
+fn perform(store: &Store, step: &StepRequest, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
+    lock::check_fencing_token(store, step.token)?;
+    journal::append(store, &step.run, &step.step, Outcome::Intent)?;
+    pause_for_test(step, Breakpoint::BeforeAction);
+    let outcome = apply_all(store, step, progress, changed).map_err(|error| blame_settings(step, error));
+    // If the lock was lost, the staged files belong to the next run.
+    if step.resources.iter().any(|r| matches!(r, Resource::Upload(_)))
+        && lock::check_fencing_token(store, step.token).is_ok()
     {
         host_system::resources::upload::discard_staged(store);
     }
-    pause_for_test(act, Breakpoint::BeforeResult);
+    pause_for_test(step, Breakpoint::BeforeResult);
     let entry = match &outcome {
         Ok(()) => Outcome::Done,
         Err(error) => Outcome::Failed(error.note().to_string()),
     };
-    journal::append(store, &act.run, &act.step, entry)?;
+    journal::append(store, &step.run, &step.step, entry)?;
     outcome
 }
 
 /// Attributes a server's failure to start to the settings, if this step contains them.
-fn blame_settings(act: &StepRequest, error: Error) -> Error {
+fn blame_settings(step: &StepRequest, error: Error) -> Error {
     let why = error.note();
-    let new = act.resources.iter().any(|resource| matches!(resource, Resource::ServerSettings { .. }));
-    if new && [code::UNIT_FAILED, code::STEP_STUCK].contains(&why.code.as_str()) {
+    let has_settings = step.resources.iter().any(|resource| matches!(resource, Resource::ServerSettings { .. }));
+    if has_settings && [code::UNIT_FAILED, code::STEP_STUCK].contains(&why.code.as_str()) {
         return Error::Noted(Note::new("settings-fatal").with_note("why", &why));
     }
     error
 }
 
-fn apply_all(store: &Store, act: &StepRequest, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
+fn apply_all(store: &Store, step: &StepRequest, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
     let mut fingerprints = BTreeMap::new();
     let replacements = std::path::Path::new(in_progress::DIRECTORY);
-    while in_progress::has_other_run(replacements, act.token) {
+    while in_progress::has_other_run(replacements, step.token) {
         if progress.cancelled.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
         thread::sleep(POLL_INTERVAL);
     }
-    let _setting_up = image::batch::join(&act.resources);
-    let mut transaction = revert::Transaction::begin(store, act)?;
-    let applied = if act.rolls_back {
-        let _replacing = in_progress::begin(replacements, act.token)?;
+    let _setting_up = image::batch::join(&step.resources);
+    let mut transaction = revert::Transaction::begin(store, step)?;
+    let applied = if step.rolls_back {
+        let _replacing = in_progress::begin(replacements, step.token)?;
         // A failure of one unit does not skip the others.
         let mut apply = |part: StepRequest| {
             let mut done = BTreeMap::new();
-            rollback::replace(store, &part, |some| apply_each(store, some, progress, changed, &mut done))?;
+            rollback::replace(store, &part, |subset| apply_each(store, subset, progress, changed, &mut done))?;
             fingerprints.append(&mut done);
             Ok(())
         };
-        rollback::by_unit(act).into_iter().map(&mut apply).collect::<Vec<_>>().into_iter().collect()
+        rollback::by_unit(step).into_iter().map(&mut apply).collect::<Vec<_>>().into_iter().collect()
     } else {
-        apply_each(store, act, progress, changed, &mut fingerprints)
+        apply_each(store, step, progress, changed, &mut fingerprints)
     };
     store.record_fingerprints(fingerprints)?;
-    let outcome = applied.and_then(|()| await_all(&act.awaits, progress, &mut transaction));
+    let outcome = applied.and_then(|()| await_all(&step.awaits, progress, &mut transaction));
     transaction.finish(outcome, changed)
 }
 
 fn apply_each(
     store: &Store,
-    act: &StepRequest,
+    step: &StepRequest,
     progress: &Progress,
     changed: &mut Vec<String>,
     fingerprints: &mut BTreeMap<String, String>,
 ) -> Result<(), Error> {
-    let mut validation = validation::Validation::new(&act.resources);
-    for resource in &act.resources {
+    let mut validation = validation::Validation::new(&step.resources);
+    for resource in &step.resources {
         let warnings = validation.check(resource)?;
         progress.warnings.lock().unwrap_or_else(PoisonError::into_inner).extend(warnings);
         if progress.cancelled.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
         // Checked before each change, because the lock may have passed to another run during the previous one.
-        lock::check_fencing_token(store, act.token)?;
+        lock::check_fencing_token(store, step.token)?;
         progress.set_activity(resource.key());
-        if resources::apply(resource, store, &act.cluster)? {
+        if resources::apply(resource, store, &step.cluster)? {
             changed.push(resource.key());
         }
         fingerprints.insert(resource.key(), resources::fingerprint(resource));
@@ -462,23 +461,23 @@ const PERMANENT_FAILURE_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// Repeats the probes until all have passed. The step's timeout ends the wait; a persistent failure ends it earlier.
 fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::Transaction<'_>) -> Result<(), Error> {
-    let mut open: Vec<Probe> = awaited.to_vec();
-    let mut stuck: Option<Instant> = None;
+    let mut pending: Vec<Probe> = awaited.to_vec();
+    let mut failing_since: Option<Instant> = None;
     loop {
-        let mut reports = probes::run_all(&open);
+        let mut reports = probes::run_all(&pending);
         // A read-only member has rejoined its quorum. Its alarm outlasts restarts, and the run's final check reports it.
         for report in &mut reports {
             report.ok |= report.readings.contains_key(wire::READ_ONLY);
         }
-        open = open.into_iter().zip(&reports).filter(|(_, r)| !r.ok).map(|(p, _)| p).collect();
+        pending = pending.into_iter().zip(&reports).filter(|(_, r)| !r.ok).map(|(p, _)| p).collect();
         let Some(waiting) = reports.iter().find(|r| !r.ok) else { return Ok(()) };
         transaction.detect_crash_loop()?;
-        let lasting = reports
+        let permanent = reports
             .iter()
             .filter(|r| !r.ok)
             .find_map(|r| r.note.as_ref().filter(|n| PERMANENT_FAILURES.contains(&&*n.code)));
-        stuck = lasting.map(|_| stuck.unwrap_or_else(Instant::now));
-        if let (Some(why), Some(since)) = (lasting, stuck)
+        failing_since = permanent.map(|_| failing_since.unwrap_or_else(Instant::now));
+        if let (Some(why), Some(since)) = (permanent, failing_since)
             && since.elapsed() >= PERMANENT_FAILURE_TIMEOUT
         {
             return Err(Error::Noted(
@@ -497,9 +496,9 @@ fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::T
 /// Tells a test that the helper has paused and can be killed. The file does not survive a power loss.
 const PAUSE_MARKER: &str = "/run/quorate-held";
 
-fn pause_for_test(act: &StepRequest, point: Breakpoint) {
-    if act.hold == Some(point) {
-        let _ = fs::write(PAUSE_MARKER, format!("{} {}\n", act.run, act.step));
+fn pause_for_test(step: &StepRequest, point: Breakpoint) {
+    if step.hold == Some(point) {
+        let _ = fs::write(PAUSE_MARKER, format!("{} {}\n", step.run, step.step));
         loop {
             thread::park();
         }

@@ -19,11 +19,11 @@ pub fn begin(directory: &Path, token: u64) -> Result<File, Error> {
 pub fn has_other_run(directory: &Path, token: u64) -> bool {
     let others = fs::read_dir(directory).into_iter().flatten().flatten();
     others.filter(|entry| entry.file_name() != *token.to_string()).any(|entry| {
-        let held = File::open(entry.path()).is_ok_and(|file| file.try_lock().is_err());
-        if !held {
+        let is_locked = File::open(entry.path()).is_ok_and(|file| file.try_lock().is_err());
+        if !is_locked {
             let _ = fs::remove_file(entry.path());
         }
-        held
+        is_locked
     })
 }
 
@@ -32,11 +32,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_run_waits_for_the_replacement_of_another_and_not_for_its_own() {
+    fn only_an_update_of_another_run_blocks_a_run() {
         let directory = tempfile::tempdir().unwrap();
         let replacing = begin(directory.path(), 7).unwrap();
         assert!(has_other_run(directory.path(), 8) && !has_other_run(directory.path(), 7));
-        // Not by closing it: a process that another test is starting may have a copy.
+        // Unlock explicitly: a process that another test is forking may have a copy of the descriptor.
         replacing.unlock().unwrap();
         assert!(!has_other_run(directory.path(), 8));
     }

@@ -1,5 +1,5 @@
-//! The helper ([`helper::serve`]), which dispatches resources, probes and queries to the `host-*` crate of their subject,
-//! and the operations that span subjects: reverting a step, uninstalling, fault injection and the watchdog.
+//! The helper ([`helper::serve`]), which dispatches resources, probes and queries to the responsible `host-*` crate,
+//! and the operations that span those crates: reverting a step, uninstalling, fault injection and the watchdog.
 
 pub mod delegated;
 mod facts;

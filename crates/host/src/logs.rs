@@ -14,7 +14,7 @@ use serde_json::Value;
 use wire::Note;
 use wire::logs::{Direction, LogEntry, LogPage, LogRequest, MESSAGE_BYTES, PAGE_BYTES, PAGE_ENTRIES, PAGE_SECONDS};
 
-/// systemd's own messages about a unit name it in one of the first three.
+/// The first three fields identify the unit in systemd's own messages about it.
 const UNIT_FIELDS: [&str; 4] = ["UNIT", "OBJECT_SYSTEMD_UNIT", "COREDUMP_UNIT", "_SYSTEMD_UNIT"];
 
 pub fn read(request: &LogRequest) -> Result<LogPage, Error> {
@@ -23,7 +23,7 @@ pub fn read(request: &LogRequest) -> Result<LogPage, Error> {
     }
     let arguments = arguments(request);
     let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
-    // Dropping it kills the process, which ends the thread.
+    // Dropping `journalctl` kills the process, which ends the reader thread.
     let mut journalctl = Running::start("journalctl", &arguments, &[], Stdio::null(), Stdio::piped())?;
     let (output, (sender, lines)) = (journalctl.stdout(), mpsc::sync_channel(16));
     std::thread::spawn(move || {
@@ -79,10 +79,10 @@ fn parse(line: &[u8], units: &[String]) -> Option<(String, LogEntry)> {
         message.push('…');
     }
     // A process can set `UNIT` to anything, so its trusted `_SYSTEMD_UNIT` takes precedence if that was requested.
-    let mut named = UNIT_FIELDS.into_iter().rev().filter_map(field);
+    let mut candidates = UNIT_FIELDS.into_iter().rev().filter_map(field);
     let entry = LogEntry {
         at_ms: field("__REALTIME_TIMESTAMP")?.parse::<i64>().ok()? / 1000,
-        unit: named.find(|unit| units.contains(unit)).or_else(|| field("_SYSTEMD_UNIT")).unwrap_or_default(),
+        unit: candidates.find(|unit| units.contains(unit)).or_else(|| field("_SYSTEMD_UNIT")).unwrap_or_default(),
         pid: field("_PID").and_then(|pid| pid.parse().ok()),
         priority: field("PRIORITY").and_then(|priority| priority.parse().ok()),
         message,
@@ -119,7 +119,7 @@ impl<'r> PageBuilder<'r> {
         Self { request, page: LogPage::default(), bytes: 0 }
     }
 
-    /// Returns whether the page takes more entries.
+    /// Returns whether the page can accept more entries.
     fn push(&mut self, cursor: String, entry: LogEntry) -> bool {
         let (request, page) = (self.request, &mut self.page);
         if page.first.is_none() {
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_page_has_the_position_to_follow_from_and_a_large_one_is_cut() {
+    fn an_empty_page_has_a_cursor_and_a_large_page_is_truncated() {
         let empty = page(&request(NewestFirst, None, 0), &[4, 3], "");
         assert_eq!((empty.entries.len(), empty.first.as_deref()), (0, Some("s=disk;i=1;b=4")));
         let large = page(&request(NewestFirst, None, usize::MAX), &[3; 100], &"x".repeat(MESSAGE_BYTES));
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn binary_and_long_messages_and_those_of_systemd_are_read() {
+    fn binary_long_and_systemd_messages_are_parsed() {
         let parsed = |fields: &str| {
             let line = format!(r#"{{"__CURSOR":"c","__REALTIME_TIMESTAMP":"7999",{fields}}}"#);
             parse(line.as_bytes(), &["a.service".to_owned()]).unwrap().1

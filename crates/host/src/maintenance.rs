@@ -14,30 +14,30 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Stores the list. If it includes this host, transfers etcd leadership away; the agent hands over the other roles.
-pub fn record_list(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
+pub fn record_list(store: &Store, host: &str, list: &Maintenance) -> Result<(), Error> {
     let text = serde_json::to_vec(list).unwrap_or_default();
     // World-readable, because the agent runs as its own user.
     replace(&store.root().join(FILE), &text, 0o644)?;
-    for own in [host_etcd::local_access(), host_etcd::kubernetes_access()].iter().filter(|_| list.has(me)) {
-        if let Err(trouble) = transfer_etcd_leadership(own, list) {
+    for access in [host_etcd::local_access(), host_etcd::kubernetes_access()].iter().filter(|_| list.has(host)) {
+        if let Err(error) = transfer_etcd_leadership(access, list) {
             // The other members elect a leader anyway when this one stops.
-            tracing::warn!(?trouble, "cannot transfer etcd leadership away from this host");
+            tracing::warn!(trouble = ?error, "cannot transfer etcd leadership away from this host");
         }
     }
-    if let Err(why) = host_kubernetes::end_maintenance(me) {
+    if let Err(why) = host_kubernetes::end_maintenance(host) {
         tracing::warn!(%why, "cannot uncordon the node; quorate-kube-keeper will retry");
     }
     Ok(())
 }
 
-fn transfer_etcd_leadership(own: &Access, list: &Maintenance) -> Result<(), EtcdError> {
-    let Ok(client) = Client::new(own) else { return Ok(()) };
+fn transfer_etcd_leadership(access: &Access, list: &Maintenance) -> Result<(), EtcdError> {
+    let Ok(client) = Client::new(access) else { return Ok(()) };
     let deadline = Instant::now() + TRANSFER_TIMEOUT;
     let status = client.status(deadline)?;
     if status.leader != status.member() {
         return Ok(());
     }
-    let candidate = candidates(client.members(deadline)?, list).find(|member| is_reachable(own, member));
+    let candidate = candidates(client.members(deadline)?, list).find(|member| is_reachable(access, member));
     candidate.map_or(Ok(()), |candidate| client.transfer_leadership(&candidate.id, deadline))
 }
 
@@ -47,9 +47,9 @@ fn candidates(members: Vec<EtcdMember>, list: &Maintenance) -> impl Iterator<Ite
 }
 
 /// etcd accepts no writes while it tries to transfer leadership to an unreachable member.
-fn is_reachable(own: &Access, member: &EtcdMember) -> bool {
+fn is_reachable(access: &Access, member: &EtcdMember) -> bool {
     let endpoints = member.client_urls.iter().filter_map(|url| url.strip_prefix("https://")?.parse().ok()).collect();
-    let client = Client::new(&Access { endpoints, ..own.clone() });
+    let client = Client::new(&Access { endpoints, ..access.clone() });
     client.and_then(|client| client.status(Instant::now() + STATUS_TIMEOUT)).is_ok()
 }
 

@@ -19,8 +19,8 @@ use crate::probes::haproxy::{self, Server, UNCHECKED};
 /// The master CLI of the packaged unit. Unlike the agent's socket, it accepts changes, and only from root.
 const MASTER: &str = "/run/haproxy-master.sock";
 const BACKEND: &str = "database";
-/// `db pause` writes the markers before the replication record. These are the ages from which a marker is obsolete
-/// without that record, if its writer is still the primary, and if it is not.
+/// `db pause` writes the markers before the replication record. Without that record, a marker is obsolete at the first
+/// age if its writer is still the primary, and otherwise at the second.
 const UNRECORDED: Duration = Duration::from_secs(60);
 const SUPERSEDED: Duration = Duration::from_secs(10);
 
@@ -37,7 +37,7 @@ pub fn end() -> Result<(), Error> {
     release(&haproxy::servers(BACKEND, &statistics()?))
 }
 
-/// Removes the marker of a replicated database's host that was unreachable when the pause ended.
+/// With replication, removes the marker if this host was unreachable when the pause ended.
 pub fn end_if_missed() -> Result<(), Error> {
     let Some(Pause { writer }) = pause::current() else { return Ok(()) };
     let age = pause::path().metadata().and_then(|file| file.modified()).ok().and_then(|time| time.elapsed().ok());
@@ -82,9 +82,10 @@ fn pin<'t>(writer: &str, servers: &[Server<'t>]) -> Result<Vec<String>, &'t str>
     Ok(drain.chain(keep).collect())
 }
 
-/// The marker is removed last, so that an interrupted release is repeated.
+/// The marker is removed last, so that an interrupted call is repeated.
 fn release(servers: &[Server<'_>]) -> Result<(), Error> {
-    // Failing its checks would take longer than the election of a successor, and both would have sessions meanwhile.
+    // Mark a former writer down now. Failing its checks would take longer than the election of a successor, and both
+    // would have sessions meanwhile.
     for server in servers.iter().filter(|server| server.state == UNCHECKED && !is_writer(server)) {
         execute(&format!("set server {BACKEND}/{} health down", server.name))?;
     }
@@ -145,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_marker_is_kept_while_its_pause_begins_or_lasts() {
+    fn a_pause_marker_is_obsolete_only_if_old_and_unrecorded() {
         for (is_recorded, has_same_writer, seconds, expected) in [
             (true, true, 900, false),
             (false, true, 30, false),

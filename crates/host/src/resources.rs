@@ -24,7 +24,7 @@ use wire::{Comparison, Difference, Resource};
 
 use crate::{units, withdraw};
 
-/// Compares a resource with what the host has.
+/// Compares a resource with its actual state on the host.
 pub fn observe(resource: &Resource, store: &Store) -> Difference {
     let difference = match resource {
         Resource::Package { name, image: None, newest, .. } => package::observe(store, name, *newest),
@@ -107,25 +107,25 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
     Ok(std::thread::scope(|scope| {
         let compare = &compare;
         // Reading a file is cheaper than starting a thread for it.
-        let quick = |r: &Resource| {
+        let is_quick = |r: &Resource| {
             matches!(
                 r,
                 Resource::File { .. } | Resource::Upload(_) | Resource::Directory { .. } | Resource::Sysctl { .. }
             )
         };
         let running: Vec<_> =
-            resources.iter().map(|r| (r, (!quick(r)).then(|| scope.spawn(move || compare(r))))).collect();
-        let seen = |(resource, thread): (&Resource, Option<std::thread::ScopedJoinHandle<'_, Difference>>)| {
+            resources.iter().map(|r| (r, (!is_quick(r)).then(|| scope.spawn(move || compare(r))))).collect();
+        let to_comparison = |(resource, thread): (&Resource, Option<std::thread::ScopedJoinHandle<'_, Difference>>)| {
             let key = resource.key();
             let crashed = |_| Difference::Unknown("the comparison crashed".to_owned());
             let difference = thread.map_or_else(|| compare(resource), |thread| thread.join().unwrap_or_else(crashed));
             // A binary that differs is another version of Quorate, not drift.
-            let versions = matches!(resource, Resource::Program { .. });
-            let untouched = fingerprints.get(&key).is_some_and(|l| *l == fingerprint(resource));
-            let drift = difference.is_change() && untouched && !versions;
+            let is_binary = matches!(resource, Resource::Program { .. });
+            let is_same_fingerprint = fingerprints.get(&key).is_some_and(|l| *l == fingerprint(resource));
+            let drift = difference.is_change() && is_same_fingerprint && !is_binary;
             Comparison { key, difference, drift }
         };
-        running.into_iter().map(seen).collect()
+        running.into_iter().map(to_comparison).collect()
     }))
 }
 
@@ -134,10 +134,11 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
     if let Resource::TakeBack { key } = resource {
         return withdraw::revert_leftover(store, key);
     }
-    if let Resource::Touch(touch) = resource {
-        return store.add_pending_effect(&touch.unit, touch.effect).map(|()| true);
+    if let Resource::Touch(trigger) = resource {
+        return store.add_pending_effect(&trigger.unit, trigger.effect).map(|()| true);
     }
-    // It belongs to the cluster, so this host's manifest does not list it. Its job compares again under its own lock.
+    // The platform's release belongs to the cluster, so this host's manifest does not list it. Its job compares again
+    // under its own lock.
     if let Resource::Platform(update) = resource {
         return host_platform::apply(update).map_err(Error::Noted);
     }
@@ -146,11 +147,11 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         return Ok(true);
     }
     // One systemd query serves both the comparison and the change.
-    let (mut shown, difference) = match resource {
+    let (mut properties, difference) = match resource {
         Resource::Unit { name, enabled, active } => {
-            let shown = systemd::show(name);
-            let unit = systemd::facts_from_properties(name, &shown);
-            (Some(shown), unit::compare(store, name, &unit, *enabled, *active).unwrap_or_else(unknown))
+            let properties = systemd::show(name);
+            let unit = systemd::facts_from_properties(name, &properties);
+            (Some(properties), unit::compare(store, name, &unit, *enabled, *active).unwrap_or_else(unknown))
         }
         other => (None, observe(other, store)),
     };
@@ -179,9 +180,9 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         settings::validate(content)?;
     }
     let changes = if let Difference::Differs(changes) = &difference { changes.as_slice() } else { &[] };
-    let touched = resource.triggered_by(changes);
-    for touch in touched {
-        store.add_pending_effect(&touch.unit, touch.effect)?;
+    let triggers = resource.triggered_by(changes);
+    for trigger in triggers {
+        store.add_pending_effect(&trigger.unit, trigger.effect)?;
     }
     if let Resource::File { path, .. } = resource
         && path.starts_with(unit::DIRECTORY)
@@ -223,7 +224,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::Program { .. } => program::apply(store, cluster),
         Resource::MountPoint { path } => host_storage::mount_point::apply(store, cluster, path),
         Resource::Unit { name, enabled, active } => {
-            units::apply(store, cluster, (name, shown.take()), *enabled, *active)
+            units::apply(store, cluster, (name, properties.take()), *enabled, *active)
         }
         Resource::Piloted { unit, address } => managed_unit::apply(store, cluster, unit, address.as_deref()),
         Resource::Flag { .. }
@@ -265,13 +266,13 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
             )
         }
     }?;
-    if let (Resource::File { path, .. }, []) = (resource, touched) {
+    if let (Resource::File { path, .. }, []) = (resource, triggers) {
         unit::read_drop_in(store, cluster, path)?;
     }
-    for touch in touched {
+    for trigger in triggers {
         // A stopped unit reads the change when it starts, so it needs no restart.
-        if unit::is_stopped(&touch.unit) {
-            store.clear_pending_effect(&touch.unit)?;
+        if unit::is_stopped(&trigger.unit) {
+            store.clear_pending_effect(&trigger.unit)?;
         }
     }
     Ok(true)

@@ -32,7 +32,7 @@ static REMOVED: Mutex<Vec<SavedFile>> = Mutex::new(Vec::new());
 #[derive(Serialize, Deserialize)]
 pub struct SavedFile {
     path: PathBuf,
-    /// `None`: it did not exist.
+    /// `None` if the file did not exist.
     version: Option<Version>,
 }
 
@@ -73,7 +73,7 @@ impl SavedFile {
     }
 }
 
-/// The files that one invocation of a unit works with, as far as they have been replaced.
+/// The previous versions of the replaced files that one invocation of a unit uses.
 #[derive(Default, Serialize, Deserialize)]
 struct Checkpoint {
     invocation: PathBuf,
@@ -130,8 +130,9 @@ fn serves_data(name: &str) -> bool {
 /// Saves the files that a step is about to replace, for each running unit of the cluster that reads them.
 fn save(store: &Store, resources: &[Resource]) -> Result<BTreeMap<String, Checkpoint>, Error> {
     let mut saved = BTreeMap::new();
-    let touched: BTreeSet<_> = resources.iter().flat_map(Resource::triggers).map(|touch| touch.unit.as_str()).collect();
-    for name in touched {
+    let units: BTreeSet<_> =
+        resources.iter().flat_map(Resource::triggers).map(|trigger| trigger.unit.as_str()).collect();
+    for name in units {
         let Some(invocation) = systemd::invocation(name) else { continue };
         if !store.owns(&format!("unit:{name}"))? {
             continue;
@@ -144,7 +145,7 @@ fn save(store: &Store, resources: &[Resource]) -> Result<BTreeMap<String, Checkp
         for resource in resources.iter().filter(|resource| !matches!(resource, Resource::Upload(_))) {
             let paths = resource.files();
             let is_input = validators::for_unit(name).is_some_and(|it| paths.iter().any(|path| it.covers(path)));
-            if !is_input && !resource.triggers().iter().any(|touch| touch.unit == name) {
+            if !is_input && !resource.triggers().iter().any(|trigger| trigger.unit == name) {
                 continue;
             }
             checkpoint.outdated |= paths.is_empty();
@@ -200,7 +201,7 @@ pub struct Transaction<'a> {
 impl<'a> Transaction<'a> {
     pub fn begin(store: &'a Store, act: &'a StepRequest) -> Result<Self, Error> {
         let mut transaction = Self { store, act, units: Vec::new() };
-        // Services are replaced one by one in `rollback`, possibly with a stand-in.
+        // Services are replaced one by one in `rollback`, possibly with a temporary instance.
         if act.rolls_back {
             return Ok(transaction);
         }
@@ -235,7 +236,7 @@ impl<'a> Transaction<'a> {
         Ok(())
     }
 
-    /// Reverts after a failure. `changed` has the keys of the resources that the step has applied.
+    /// Reverts the step if it failed. `changed` has the keys of the resources that the step has applied.
     pub fn finish(self, outcome: Result<(), Error>, changed: &[String]) -> Result<(), Error> {
         let outcome = match outcome {
             Err(error) if self.units.is_empty() || !REVERTED_FAILURES.contains(&error.note().code.as_str()) => {
@@ -248,7 +249,7 @@ impl<'a> Transaction<'a> {
     }
 
     fn revert(&self, why: &Note, changed: &[String]) -> Note {
-        // The run that has the lock now decides which files the host has.
+        // If the lock was lost, the new lock holder decides which files the host has.
         if host_system::lock::check_fencing_token(self.store, self.act.token).is_err() {
             return why.clone();
         }
@@ -272,7 +273,7 @@ impl<'a> Transaction<'a> {
         }
         checkpoint.restore(store, cluster, name)?;
         let effect = if restarted { UnitEffect::Restart } else { UnitEffect::Reload };
-        // The agent keeps trying to start a piloted unit.
+        // The agent keeps trying to start a unit that it manages.
         let Resource::Unit { enabled, .. } = resource else {
             return if running { store.add_pending_effect(name, effect) } else { Ok(()) };
         };

@@ -23,26 +23,27 @@ struct PreviousState<'a> {
     invocations: Vec<Option<PathBuf>>,
 }
 
-fn units(act: &StepRequest) -> impl Iterator<Item = &str> {
-    act.resources.iter().filter_map(|resource| match resource {
+fn units(step: &StepRequest) -> impl Iterator<Item = &str> {
+    step.resources.iter().filter_map(|resource| match resource {
         Resource::Unit { name, .. } => Some(name.as_str()),
         _ => None,
     })
 }
 
 /// Splits a step into one part per unit, with the resources that affect that unit.
-pub fn by_unit(act: &StepRequest) -> Vec<StepRequest> {
+pub fn by_unit(step: &StepRequest) -> Vec<StepRequest> {
     let part = |name: &str| {
         let key = format!("unit:{name}");
-        let of_it =
-            |resource: &&Resource| resource.key() == key || resource.triggers().iter().any(|touch| touch.unit == name);
-        StepRequest { resources: act.resources.iter().filter(of_it).cloned().collect(), ..act.clone() }
+        let affects_unit = |resource: &&Resource| {
+            resource.key() == key || resource.triggers().iter().any(|trigger| trigger.unit == name)
+        };
+        StepRequest { resources: step.resources.iter().filter(affects_unit).cloned().collect(), ..step.clone() }
     };
-    units(act).map(part).collect()
+    units(step).map(part).collect()
 }
 
-/// Applies one such part. If the unit is running and has a spare port, the new version must first work on that port,
-/// and serves there while the old one is replaced.
+/// Applies one part from [`by_unit`]. If the unit is running and has a spare port, the new version must first work on
+/// that port, and serves there while the old one is replaced.
 pub fn replace(
     store: &Store,
     part: &StepRequest,
@@ -51,35 +52,37 @@ pub fn replace(
     if units(part).any(is_only_instance) {
         return Ok(());
     }
-    let former = PreviousState::capture(store, part)?;
+    let previous = PreviousState::capture(store, part)?;
     let (units, files) = part.resources.iter().cloned().partition(Resource::is_unit);
     let [files, units] = [files, units].map(|resources| StepRequest { resources, ..part.clone() });
-    let restore = |error| former.restore(store, &part.cluster, error);
+    let restore = |error| previous.restore(store, &part.cluster, error);
     apply(&files).map_err(restore)?;
-    let debts = store.pending_effects()?;
-    let replaced = former.running.iter().find(|unit| debts.contains_key(**unit));
+    let pending = store.pending_effects()?;
+    let replaced = previous.running.iter().find(|unit| pending.contains_key(**unit));
     let Some((old, temporary)) = replaced.and_then(|unit| Some((*unit, host_service::temporary_unit(unit)?))) else {
         return apply(&units).map_err(restore);
     };
-    let set = |active| units::apply(store, &part.cluster, (&temporary, None), false, active);
+    let set_active = |active| units::apply(store, &part.cluster, (&temporary, None), false, active);
     // A temporary instance left by an earlier run may be of another version, so force a restart.
-    let done =
-        store.add_pending_effect(&temporary, UnitEffect::Restart).and_then(|()| set(true)).and_then(|()| apply(&units));
-    let done = match done {
+    let result = store
+        .add_pending_effect(&temporary, UnitEffect::Restart)
+        .and_then(|()| set_active(true))
+        .and_then(|()| apply(&units));
+    let result = match result {
         Err(error) if is_lock_lost(&error) => return Err(error),
-        Err(error) if former.invocations.contains(&systemd::invocation(old)) => {
-            Err(former.restore_after_temporary_failure(store, error))
+        Err(error) if previous.invocations.contains(&systemd::invocation(old)) => {
+            Err(previous.restore_after_temporary_failure(store, error))
         }
-        done => done.map_err(restore),
+        result => result.map_err(restore),
     };
     if is_only_instance(&temporary) {
         let note =
             |error: Error| Note::new("rollback-stands-in").with_note("why", &error.note()).with("unit", &temporary);
-        return done.map_err(|error| Error::Noted(note(error)));
+        return result.map_err(|error| Error::Noted(note(error)));
     }
-    let stopped = set(false);
+    let stopped = set_active(false);
     let _ = command::run("systemctl", &["reset-failed", &temporary], command::DEFAULT_TIMEOUT);
-    done.and(stopped)
+    result.and(stopped)
 }
 
 /// Whether this is a running temporary instance whose main instance is down, so that it is the host's only one.
@@ -88,7 +91,7 @@ fn is_only_instance(name: &str) -> bool {
     wire::service::main_unit_of_spare(name).is_some_and(|server| runs(name) && !runs(&server))
 }
 
-/// If so, nothing is rolled back: the new lock holder decides what runs.
+/// After a lost lock nothing is rolled back: the new lock holder decides what runs.
 fn is_lock_lost(error: &Error) -> bool {
     error.note().code == code::LOCK_LOST
 }
@@ -108,9 +111,9 @@ fn note_with_log(error: &Error) -> Note {
 
 impl<'a> PreviousState<'a> {
     /// Captures the state before the step. Stops a unit in a restart loop, which would continue with its old files.
-    fn capture(store: &Store, act: &'a StepRequest) -> Result<Self, Error> {
+    fn capture(store: &Store, step: &'a StepRequest) -> Result<Self, Error> {
         let mut running = Vec::new();
-        for name in units(act) {
+        for name in units(step) {
             host_service::hooks::await_announced(name);
             match systemd::unit(name).active.as_str() {
                 "activating" | "deactivating" => mariadb::systemctl("stop", name)?,
@@ -118,9 +121,9 @@ impl<'a> PreviousState<'a> {
                 _ => {}
             }
         }
-        let files = act.resources.iter().flat_map(Resource::files).map(SavedFile::read).collect::<Result<_, _>>()?;
-        let debts = store.pending_effects()?;
-        let outdated = running.iter().copied().filter(|name| debts.contains_key(*name)).collect();
+        let files = step.resources.iter().flat_map(Resource::files).map(SavedFile::read).collect::<Result<_, _>>()?;
+        let pending = store.pending_effects()?;
+        let outdated = running.iter().copied().filter(|name| pending.contains_key(*name)).collect();
         let invocations = running.iter().map(|name| systemd::invocation(name)).collect();
         Ok(Self { files, running, outdated, invocations })
     }
@@ -173,15 +176,15 @@ impl<'a> PreviousState<'a> {
 /// The last log lines of the unit's latest invocation, without systemd's own messages.
 fn last_log_lines(unit: &str) -> Option<String> {
     let _ = command::run("journalctl", &["--sync"], command::DEFAULT_TIMEOUT);
-    let of = format!("_SYSTEMD_UNIT={unit}");
-    let read =
-        command::run("journalctl", &[&of, "-n", "40", "--no-pager", "-o", "json"], command::DEFAULT_TIMEOUT).ok()?;
+    let filter = format!("_SYSTEMD_UNIT={unit}");
+    let read = command::run("journalctl", &[&filter, "-n", "40", "--no-pager", "-o", "json"], command::DEFAULT_TIMEOUT)
+        .ok()?;
     let entries: Vec<serde_json::Value> =
         read.stdout.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
-    let start = &entries.last()?["_SYSTEMD_INVOCATION_ID"];
+    let invocation = &entries.last()?["_SYSTEMD_INVOCATION_ID"];
     let messages = entries
         .iter()
-        .filter(|entry| entry["_SYSTEMD_INVOCATION_ID"] == *start)
+        .filter(|entry| entry["_SYSTEMD_INVOCATION_ID"] == *invocation)
         .filter_map(|entry| entry["MESSAGE"].as_str());
     let mut lines: Vec<_> = messages.map(net::sanitize_line).collect();
     lines.dedup();

@@ -14,19 +14,19 @@ use wire::{UnitEffect, code};
 /// For a proxy to start new workers after a reload, on a busy host.
 const RELOAD_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// `shown` has the unit's properties, if the caller has just read them from systemd.
+/// Pass `properties` if they were just read from systemd.
 pub fn apply(
     store: &Store,
     cluster: &str,
-    (name, shown): (&str, Option<UnitProperties>),
+    (name, properties): (&str, Option<UnitProperties>),
     enabled: bool,
     active: bool,
 ) -> Result<(), Error> {
-    let (shown, unit) = prepare(store, cluster, name, shown)?;
-    let switch = unit.enabled != enabled && unit.exists;
+    let (properties, unit) = prepare(store, cluster, name, properties)?;
+    let toggles_enabled = unit.enabled != enabled && unit.exists;
     let start = active && !runs(&unit.active);
     // A unit that must be started is enabled by the same command.
-    if switch && !(start && enabled) {
+    if toggles_enabled && !(start && enabled) {
         enable(name, enabled)?;
     }
     if !active {
@@ -39,11 +39,12 @@ pub fn apply(
     }
     if start {
         prepare_start(name)?;
-        // A unit that failed too often lately must still be startable by hand.
-        if shown.get("InactiveEnterTimestampMonotonic").is_none_or(|ended| ended != "0") {
+        // Clear the start rate limit of a unit that has failed repeatedly.
+        if properties.get("InactiveEnterTimestampMonotonic").is_none_or(|ended| ended != "0") {
             let _ = command::run("systemctl", &["reset-failed", name], command::DEFAULT_TIMEOUT);
         }
-        let arguments: &[&str] = if switch && enabled { &["--no-reload", "--now", "enable"] } else { &["start"] };
+        let arguments: &[&str] =
+            if toggles_enabled && enabled { &["--no-reload", "--now", "enable"] } else { &["start"] };
         match systemctl_with(arguments, "start", name, failure_log) {
             Err(_) if starts_by_itself(name) => {}
             started => started?,

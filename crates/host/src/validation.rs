@@ -25,8 +25,8 @@ impl Validation {
     /// Runs the validators that cover this resource, unless an earlier resource of the step has triggered them.
     /// Returns a warning for each validator that could not run.
     pub fn check(&mut self, resource: &Resource) -> Result<Vec<Note>, Error> {
-        if let Some(master) = validators::kubeadm_input(resource) {
-            host_kubernetes::validate_configuration(master)?;
+        if let Some(node) = validators::kubeadm_input(resource) {
+            host_kubernetes::validate_configuration(node)?;
         }
         let mut warnings = Vec::new();
         for path in resource.files() {

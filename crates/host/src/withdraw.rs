@@ -75,7 +75,7 @@ fn can_move(key: &str) -> bool {
     key.starts_with("address:")
 }
 
-/// A unit that had to be stopped, such as another time service, need not exist.
+/// The manifest can list units that had to be stopped but were never installed, such as another time service.
 fn is_absent_unit(key: &str) -> bool {
     key.strip_prefix("unit:").is_some_and(|name| !host_system::systemd::unit(name).exists)
 }
@@ -104,16 +104,16 @@ pub fn revert_leftover(store: &Store, key: &str) -> Result<bool, Error> {
 fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
     let Some((kind, name)) = entry.key.split_once(':') else { return Ok(false) };
     match (kind, &entry.before) {
-        // Even if the labels existed before, because only an earlier cluster can have left them.
+        // Removed even if the labels existed before, because only an earlier cluster can have left them.
         ("selinux", _) => host_system::resources::selinux::remove(),
         (_, OriginalState::Present) => Ok(false),
         ("unit", OriginalState::Unit { enabled, active }) => {
-            let now = host_system::systemd::unit(name);
-            if !now.exists {
+            let current = host_system::systemd::unit(name);
+            if !current.exists {
                 return Ok(false);
             }
             let active = *active && !managed_unit::is_agent_managed(name);
-            // Also an inactive unit, whose start may be queued on a host that is still booting.
+            // Stop even an inactive unit, because its start may be queued on a host that is still booting.
             if !active {
                 units::stop_without_peers(name)?;
             }
@@ -133,10 +133,10 @@ fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
                 mariadb::systemctl("stop", &service)?;
                 let _ = command::run("systemctl", &["reset-failed", &service], command::DEFAULT_TIMEOUT);
             }
-            if now.enabled != *enabled {
+            if current.enabled != *enabled {
                 unit::enable(name, *enabled)?;
             }
-            if active && now.active != "active" {
+            if active && current.active != "active" {
                 // It ran before Quorate was installed. Its own configuration is restored later, so this may fail.
                 let _ = mariadb::systemctl("start", name);
             }

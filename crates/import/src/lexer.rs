@@ -18,12 +18,12 @@ pub enum Kind {
     Symbol,
 }
 
-/// The texts of all tokens add up to the input.
+/// Concatenating the texts of all tokens reproduces the input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Token<'s> {
     pub kind: Kind,
     pub text: &'s str,
-    /// In bytes.
+    /// The byte offset in the input.
     pub start: usize,
 }
 
@@ -33,7 +33,7 @@ impl Token<'_> {
         matches!(self.kind, Kind::Word | Kind::Symbol) && self.text.eq_ignore_ascii_case(word)
     }
 
-    /// Whether the server's parser sees it.
+    /// False for white space, comments and the markers of version comments.
     pub fn is_code(&self) -> bool {
         matches!(self.kind, Kind::Word | Kind::Identifier | Kind::Text | Kind::Symbol)
     }
@@ -67,7 +67,7 @@ pub fn tokens(sql: &str) -> Tokens<'_> {
     Tokens { sql, start: 0, has_escapes: true, is_in_version: false }
 }
 
-/// The tokens that the server's parser sees.
+/// The tokens without white space and comments.
 pub fn code(sql: &str) -> Vec<Token<'_>> {
     tokens(sql).filter(Token::is_code).collect()
 }
@@ -88,7 +88,7 @@ pub fn rename_schemas(sql: &str, rename: impl Fn(&str) -> Option<String>) -> Str
 }
 
 impl Tokens<'_> {
-    /// For a stored program, whose `sql_mode` decides what a backslash means.
+    /// Applies a stored program's `sql_mode`, which determines whether a backslash is an escape character.
     #[must_use]
     pub fn in_mode(self, sql_mode: &str) -> Self {
         Self { has_escapes: !sql_mode.contains("NO_BACKSLASH_ESCAPES"), ..self }
@@ -155,7 +155,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_qualifiers_in_code_are_renamed() {
+    fn schema_qualifiers_are_renamed_except_in_strings_and_comments() {
         let rename = |name: &str| (name == "shop").then(|| "new`".to_owned());
         for (sql, expected) in [
             ("`shop`.`shop`.`a`, shop . b", "`new```.`shop`.`a`, `new``` . b"),
@@ -171,7 +171,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn tokens_add_up_to_the_input(sql in "[a中 '\"`\\\\/*!M#\n.1-]{0,24}") {
+        fn concatenated_tokens_equal_the_input(sql in "[a中 '\"`\\\\/*!M#\n.1-]{0,24}") {
             prop_assert_eq!(tokens(&sql).inspect(|token| drop(token.name())).map(|token| token.text).collect::<String>(), sql);
         }
     }

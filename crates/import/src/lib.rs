@@ -1,4 +1,4 @@
-//! The decisions of a database import, without I/O: what carries over, how definitions are converted, and what a dump holds.
+//! The I/O-free logic of a database import: compatibility checks, conversion of definitions, and the dump reader.
 
 mod check;
 pub mod dump;

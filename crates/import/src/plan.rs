@@ -1,4 +1,4 @@
-//! What an import creates in the cluster's database.
+//! The schemas, tables and accounts that an import creates in the cluster's database.
 
 use std::collections::BTreeSet;
 
@@ -35,11 +35,11 @@ pub struct PlannedTable {
     pub name: String,
     /// Without the `AUTO_INCREMENT` option, so that it changes only with the structure.
     pub create: String,
-    /// The zone of the TIMESTAMP literals in `create`; `None` for that of the target.
+    /// The time zone of the TIMESTAMP literals in `create`; `None` for that of the target.
     pub time_zone: Option<String>,
     pub auto_increment: Option<u64>,
     pub data_bytes: u64,
-    /// Whether a snapshot of the source includes the table. MyISAM tables and sequences change underneath it.
+    /// Whether a snapshot of the source includes the table. False for MyISAM tables and sequences.
     pub is_transactional: bool,
     /// The tables that its foreign keys refer to.
     pub parents: Vec<TableId>,
@@ -50,12 +50,12 @@ pub struct PlannedTable {
 pub struct PlannedAccount {
     pub user: String,
     pub host: String,
-    /// `CREATE USER IF NOT EXISTS` or `CREATE ROLE IF NOT EXISTS`, followed by the grants. They can be repeated.
+    /// `CREATE USER IF NOT EXISTS` or `CREATE ROLE IF NOT EXISTS`, followed by the grants. All are idempotent.
     pub statements: Vec<Secret>,
 }
 
 impl Plan {
-    /// Whether an error of the check names this `SCHEMA.OBJECT`, or one of its columns or indexes.
+    /// Whether a check error refers to this `SCHEMA.OBJECT`, or one of its columns or indexes.
     pub fn refuses(&self, name: &str) -> bool {
         let mut suffixes = self.refused.iter().filter_map(|refused| refused.strip_prefix(name));
         suffixes.any(|rest| rest.is_empty() || rest.starts_with('.'))

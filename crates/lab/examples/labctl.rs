@@ -1,4 +1,4 @@
-//! The lab without the rest of the program: `labctl up 3`, `labctl exec node1 -- id`, `labctl down`.
+//! A standalone CLI for the lab: `labctl up 3`, `labctl exec node1 -- id`, `labctl down`.
 //! `QUORATE_LAB_NAME` chooses the lab; the name is `default` otherwise.
 
 use std::process::ExitCode;

@@ -60,7 +60,7 @@ impl Cgroup {
         }
     }
 
-    /// Creates it, and returns the directories that a process joins to become part of it.
+    /// Creates the cgroup, and returns its directory in each hierarchy, which a process must join.
     pub fn create(&self) -> Result<&[PathBuf]> {
         for dir in &self.all {
             if dir.iter().any(|name| name == "cpuset") {
@@ -85,12 +85,10 @@ impl Cgroup {
         Ok(dir)
     }
 
-    /// Whether any process is in it.
     pub fn populated(&self) -> bool {
         self.event("populated") == Some(true)
     }
 
-    /// Whether every process in it is stopped.
     pub fn frozen(&self) -> bool {
         self.event("frozen") == Some(true)
     }

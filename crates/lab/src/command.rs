@@ -47,11 +47,11 @@ pub fn check_tools(vms: Option<Architecture>) -> Result<()> {
 
 /// Fails if this tool is missing.
 pub(crate) fn check(tool: &'static str, package: &'static str) -> Result<()> {
-    let there = std::env::split_paths(&search_path()).any(|dir| dir.join(tool).is_file());
-    if there { Ok(()) } else { Err(Error::MissingTool { tool, package }) }
+    let is_installed = std::env::split_paths(&search_path()).any(|dir| dir.join(tool).is_file());
+    if is_installed { Ok(()) } else { Err(Error::MissingTool { tool, package }) }
 }
 
-/// The caller's PATH and the directories of system programs, which are missing from it under cron and su.
+/// The caller's PATH and the sbin directories, which are missing from it under cron and su.
 fn search_path() -> OsString {
     let mut path = std::env::var_os("PATH").unwrap_or_else(|| "/usr/bin:/bin".into());
     path.push(":/usr/sbin:/sbin");
@@ -65,16 +65,16 @@ pub(crate) fn program(name: &str) -> Command {
     command
 }
 
-/// Runs a command to completion. A non-zero exit code is an error that mentions the operation `doing`.
-pub(crate) fn run(doing: &str, name: &str, args: &[&str], stdin: &[u8]) -> Result<Output> {
+/// Runs a command to completion. A non-zero exit code is an error that mentions `operation`.
+pub(crate) fn run(operation: &str, name: &str, args: &[&str], stdin: &[u8]) -> Result<Output> {
     let mut command = program(name);
     command.args(args);
-    let output = capture(doing, &mut command, stdin)?;
+    let output = capture(operation, &mut command, stdin)?;
     if output.ok() {
         return Ok(output);
     }
     Err(Error::Command {
-        doing: doing.to_owned(),
+        doing: operation.to_owned(),
         program: name.to_owned(),
         status: format!("exit code {}", output.code),
         stderr: tail(&output.stderr, 12),
@@ -82,9 +82,9 @@ pub(crate) fn run(doing: &str, name: &str, args: &[&str], stdin: &[u8]) -> Resul
 }
 
 /// Runs a prepared command with this input, and returns its output regardless of the exit code.
-pub(crate) fn capture(doing: &str, command: &mut Command, stdin: &[u8]) -> Result<Output> {
+pub(crate) fn capture(operation: &str, command: &mut Command, stdin: &[u8]) -> Result<Output> {
     let failed = |e: std::io::Error, command: &Command| Error::Command {
-        doing: doing.to_owned(),
+        doing: operation.to_owned(),
         program: command.get_program().to_string_lossy().into_owned(),
         status: e.to_string(),
         stderr: String::new(),

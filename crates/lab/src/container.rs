@@ -53,7 +53,7 @@ exit "$code"
 ' launch "$@"
 "#;
 
-/// Shared storage is mounted through it.
+/// Hosts need this device to mount shared storage.
 const FUSE: &str = "/dev/fuse";
 
 /// Joins the cgroup in the first argument, and executes the remaining arguments.
@@ -63,29 +63,29 @@ const JOIN_CGROUP: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
 pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> Result<()> {
     let disk = Disk::of(lab_dir, host.index);
     let cgroup = Cgroup::of_lab(&names.bridge())?.also_in(state.nested.as_deref()).host(host.index);
-    // A host that died has left the cgroups of its services.
+    // A dead host leaves its services' cgroups behind.
     cgroup.remove()?;
     network::remove_link(&names.link(host.index))?;
-    let joined = cgroup.create()?;
+    let cgroup_dirs = cgroup.create()?;
     // With redirect_dir a rename of a directory works as on a plain disk.
     let saved = state.saved.iter().map(|saved| Disk::of(saved, host.index).upper);
-    let below = saved.chain(state.layer.clone()).chain([state.root.clone()]);
-    let (flushes, images) = if state.volatile { (",volatile", "loop,nobarrier") } else { ("", "loop") };
+    let lower_dirs = saved.chain(state.layer.clone()).chain([state.root.clone()]);
+    let (overlay_flags, image_options) = if state.volatile { (",volatile", "loop,nobarrier") } else { ("", "loop") };
     disk.clear_volatile_marker()?;
     let overlay = format!(
-        "lowerdir={},upperdir={},workdir={},redirect_dir=on,index=off{flushes}",
-        below.map(|dir| dir.display().to_string()).collect::<Vec<_>>().join(":"),
+        "lowerdir={},upperdir={},workdir={},redirect_dir=on,index=off{overlay_flags}",
+        lower_dirs.map(|dir| dir.display().to_string()).collect::<Vec<_>>().join(":"),
         disk.upper.display(),
         disk.work.display()
     );
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
     let mut command = program("sh");
-    command.args(["-c", LAUNCH, "launch"]).args(joined).arg("--").arg(overlay).arg(&disk.mount).arg(images);
+    command.args(["-c", LAUNCH, "launch"]).args(cgroup_dirs).arg("--").arg(overlay).arg(&disk.mount).arg(image_options);
     for (number, filesystem) in state.filesystems.iter().enumerate() {
-        let (image, at) = disk.filesystem(number);
+        let (image, mount_point) = disk.filesystem(number);
         let inside = filesystem.path.strip_prefix("/").unwrap_or(&filesystem.path);
-        command.arg(image).arg(at).arg(disk.mount.join(inside));
+        command.arg(image).arg(mount_point).arg(disk.mount.join(inside));
     }
     command.arg("--");
     links::append_nspawn(&mut command, names, host)?;
@@ -117,19 +117,19 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     Ok(())
 }
 
-/// The command line that runs `argv` in a host as root, with all of the host's namespaces and its cgroup for cleaning up.
+/// The command that runs `argv` as root in the host's namespaces, and in its cgroup so that it dies with the host.
 pub fn exec_command(names: &Names, state: &State, host: &HostState, argv: &[&str]) -> Result<Command> {
     let cgroup = Cgroup::of_lab(&names.bridge())?.host(host.index);
-    let wrong = |state_name, hint| Error::WrongState {
+    let wrong_state = |state_name, hint| Error::WrongState {
         lab: state.name.clone(),
         host: host.name.clone(),
         state: state_name,
         hint,
     };
     if cgroup.frozen() {
-        return Err(wrong("paused", "resume it first"));
+        return Err(wrong_state("paused", "resume it first"));
     }
-    let leader = cgroup.leader().ok_or_else(|| wrong("dead", "start it first"))?;
+    let leader = cgroup.leader().ok_or_else(|| wrong_state("dead", "start it first"))?;
     let mut command = program("sh");
     command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.create_exec_group()?);
     // As the parent, nsenter would stop with its child and never continue. A host that shuts down stops all its

@@ -10,14 +10,15 @@ use crate::{Architecture, Release, Result, Site, root};
 
 /// How an entry is built.
 pub(crate) struct Recipe {
-    /// The operation, for the log and for errors.
+    /// A description for the log and for errors.
     pub(crate) doing: &'static str,
     pub(crate) release: Release,
     /// The architecture of the packages that the script downloads.
     pub(crate) architecture: Architecture,
     /// The root filesystem that the script reads.
     pub(crate) base: PathBuf,
-    /// Run by mmdebstrap with three directories: an empty tree with the package lists, the base, and the entry to create.
+    /// Run by mmdebstrap with three directories: an empty tree with the package lists, the base, and the entry to
+    /// create.
     pub(crate) script: String,
 }
 
@@ -25,7 +26,7 @@ impl Recipe {
     /// Builds `entry` unless the cache has it. It is renamed into place when it is complete.
     pub(crate) fn ensure(&self, site: &Site, entry: &Path) -> Result<()> {
         create_dir(&site.cache, 0o755)?;
-        let _held = lock_dir(&site.cache)?;
+        let _lock = lock_dir(&site.cache)?;
         if entry.is_dir() {
             return Ok(());
         }
@@ -37,12 +38,12 @@ impl Recipe {
         tracing::info!(entry = %entry.display(), "{} (first use only)", self.doing);
         let sources = root::sources(&work, self.release)?;
         let script = root::script(&work, "derive.sh", &self.script)?;
-        let fresh = work.join("entry");
-        let [script, base, output] = [&script, &self.base, &fresh].map(|path| format!("'{}'", path.display()));
+        let new_entry = work.join("entry");
+        let [script, base, output] = [&script, &self.base, &new_entry].map(|path| format!("'{}'", path.display()));
         let mut args = vec![
             "--variant=extract".to_owned(),
             format!("--architectures={}", self.architecture.debian()),
-            // No program of another architecture is executed.
+            // No foreign binary is executed, so no emulator is needed.
             "--skip=check/qemu".to_owned(),
             // The script's mounts disappear when it exits, even on failure.
             format!("--extract-hook=unshare --mount --propagation private {script} \"$1\" {base} {output}"),
@@ -52,7 +53,7 @@ impl Recipe {
         args.extend([work.join("tree"), sources].map(|path| path.display().to_string()));
         let args: Vec<&str> = args.iter().map(String::as_str).collect();
         run(self.doing, "mmdebstrap", &args, &[])?;
-        fs::rename(&fresh, entry).doing("cannot move the result of the build to", entry)?;
+        fs::rename(&new_entry, entry).doing("cannot move the result of the build to", entry)?;
         fs::remove_dir_all(&work).doing("cannot remove", &work)
     }
 }

@@ -23,12 +23,12 @@ use crate::{Result, links, names};
 pub const OPS_USER: &str = "ops";
 const OPS_ID: u32 = 1000;
 
-/// The directories behind one host's disk.
+/// The directories of one host's overlay, and its console log.
 #[derive(Clone, Debug)]
 pub struct Disk {
     pub upper: PathBuf,
     pub work: PathBuf,
-    /// Where the overlay appears, in the host's own mount namespace only.
+    /// The overlay's mount point. It is mounted only in the host's mount namespace.
     pub mount: PathBuf,
     pub console: PathBuf,
 }
@@ -64,7 +64,7 @@ impl Disk {
 pub struct Logins {
     /// The content of every `authorized_keys`.
     public_keys: String,
-    /// The hash of the password of ops.
+    /// The password hash of the user `ops`.
     hash: String,
 }
 
@@ -101,13 +101,13 @@ fn with_password(shadow: &str, user: &str, hash: &str) -> String {
     shadow.lines().map(line).collect()
 }
 
-/// Writes a new host's own files.
+/// Writes the per-host files of a new host.
 pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, logins: &Logins) -> Result<()> {
     let disk = Disk::of(lab_dir, host.index);
     disk.create()?;
     for (number, filesystem) in state.filesystems.iter().enumerate() {
-        let (image, at) = disk.filesystem(number);
-        create_dir(&at, 0o755)?;
+        let (image, mount_point) = disk.filesystem(number);
+        create_dir(&mount_point, 0o755)?;
         let file = fs::File::create_new(&image).doing("cannot write", &image)?;
         // The image is sparse.
         file.set_len(filesystem.mib << 20).doing("cannot write", &image)?;
@@ -139,7 +139,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, log
     }
     links::configure(&etc, state, host)?;
     let shadow = etc.join("shadow");
-    // The group shadow has this id on every Debian.
+    // The group `shadow` has GID 42 on every Debian release.
     chown(&shadow, Some(0), Some(42)).doing("cannot change the owner of", &shadow)?;
     keygen(&etc.join("ssh/ssh_host_ed25519_key"), name)?;
     for home in ["root", "home/ops"] {
@@ -171,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_named_users_password_changes() {
+    fn only_the_given_users_shadow_entry_changes() {
         let shadow = "root:*:19000:0:99999:7:::\nops:!:19000:0:99999:7:::\nopsy:!:1::::::\n";
         let expected = "root:*:19000:0:99999:7:::\nops:$6$x$y:19000:0:99999:7:::\nopsy:!:1::::::\n";
         assert_eq!(with_password(shadow, "ops", "$6$x$y"), expected);

@@ -12,12 +12,12 @@ use crate::site::lock_dir;
 use crate::state::State;
 use crate::{Result, Site, faults, names, network};
 
-/// Takes a lab down by its name: its processes, network, rules, disks and keys. Needs no readable state, and may be
-/// repeated. Returns whether there was a lab of this name.
+/// Removes a lab's processes, network, rules, disks and keys. It is idempotent and needs no readable state. Returns
+/// whether the lab existed.
 pub fn down(site: &Site, name: &str) -> Result<bool> {
     names::check("lab", name, 32)?;
     let dir = site.lab_dir(name);
-    let held = match lock_dir(&dir) {
+    let lock = match lock_dir(&dir) {
         Err(_) if !dir.exists() => None,
         other => Some(other?),
     };
@@ -26,12 +26,11 @@ pub fn down(site: &Site, name: &str) -> Result<bool> {
     if let Some(additional) = State::read(&dir, name).ok().and_then(|state| state.nested) {
         Cgroup::of_lab(&names.bridge())?.also_in(Some(&additional)).remove()?;
     }
-    // Last: as long as the directory is there, the lab can be taken down by name.
+    // Remove the directory last: while it exists, the removal can be retried by name.
     remove(&dir)?;
-    Ok(held.is_some())
+    Ok(lock.is_some())
 }
 
-/// Removes a directory if it is there.
 fn remove(dir: &Path) -> Result<()> {
     match fs::remove_dir_all(dir) {
         Err(e) if e.kind() == ErrorKind::NotFound => Ok(()),
@@ -43,38 +42,39 @@ fn remove(dir: &Path) -> Result<()> {
 /// Returns the names of the removed labs. Continues after an error and returns the first.
 pub fn down_all(site: &Site) -> Result<Vec<String>> {
     let mut removed = Vec::new();
-    let mut failed = None;
-    let mut note = |name: String, result: Result<()>| match result {
+    let mut first_error = None;
+    let mut record = |name: String, result: Result<()>| match result {
         Ok(()) => removed.push(name),
-        Err(e) => _ = failed.get_or_insert(e),
+        Err(e) => _ = first_error.get_or_insert(e),
     };
     for name in site.lab_names() {
-        note(name.clone(), down(site, &name).map(drop));
+        record(name.clone(), down(site, &name).map(drop));
     }
     // Checks again under the lock, because a bridge that is being created has no owner yet.
-    let left = if leftovers().is_empty() { BTreeSet::new() } else { site.lock().map(|_choosing| leftovers())? };
-    for bridge in left {
+    let orphans = if leftovers().is_empty() { BTreeSet::new() } else { site.lock().map(|_site_lock| leftovers())? };
+    for bridge in orphans {
         if let Some(names) = Names::of_leftover(&bridge) {
-            note(bridge, sweep(&names));
+            record(bridge, sweep(&names));
         }
     }
     // A lab that could not be removed may still need the saved disks.
-    if failed.is_none() {
+    if first_error.is_none() {
         remove(&site.saved())?;
     }
-    failed.map_or(Ok(removed), Err)
+    first_error.map_or(Ok(removed), Err)
 }
 
 /// The bridge names of the labs that have resources on this machine but no directory. A lab of another site is
 /// recognized by the directory in its bridge's alias.
 fn leftovers() -> BTreeSet<String> {
-    let of_links = network::interfaces().into_iter().map(|i| names::first_bridge_of(&i).unwrap_or(&i).to_owned());
-    let found = of_links.chain(Cgroup::labs()).chain(faults::tables());
+    let from_interfaces =
+        network::interfaces().into_iter().map(|i| names::first_bridge_of(&i).unwrap_or(&i).to_owned());
+    let found = from_interfaces.chain(Cgroup::labs()).chain(faults::tables());
     let alive = |bridge: &String| network::owner(bridge).is_some_and(|dir| Path::new(&dir).exists());
     found.filter(|b| Names::of_leftover(b).is_some() && !alive(b)).collect()
 }
 
-/// Removes a lab's resources outside its directory. The network goes first, so that dying hosts send no packets.
+/// Removes a lab's resources outside its directory. The network is removed first, so that dying hosts send no packets.
 fn sweep(names: &Names) -> Result<()> {
     network::remove(names)?;
     let cgroup = Cgroup::of_lab(&names.bridge())?;

@@ -4,9 +4,9 @@ use crate::Architecture;
 
 pub(crate) struct Emulator {
     pub(crate) program: &'static str,
-    /// The Debian package that contains the program.
+    /// The Debian package that contains the QEMU binary.
     pub(crate) package: &'static str,
-    /// The options for the board and the processor.
+    /// The options for the machine type and the CPU model.
     pub(crate) hardware: [&'static str; 4],
     /// Whether each processor has its own thread: `multi` or `single`.
     pub(crate) threads: &'static str,
@@ -15,8 +15,8 @@ pub(crate) struct Emulator {
 }
 
 impl Emulator {
-    /// Both processors are old on purpose. Programs would use the wide vector instructions and the pointer authentication
-    /// of newer ones, which are the slowest to emulate. Both have AES instructions.
+    /// Both CPU models are old on purpose. Guests would use the wide vector instructions and the pointer authentication
+    /// of newer ones, which are the slowest to emulate. Both models have AES instructions.
     pub(crate) fn of(architecture: Architecture) -> Self {
         match architecture {
             Architecture::X86_64 => Self {

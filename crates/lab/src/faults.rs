@@ -12,7 +12,7 @@ use crate::command::{program, run};
 use crate::names::Names;
 use crate::state::{Cut, HostState, Power};
 
-/// The name that stands for the operator's machine in a cut between two sides.
+/// The name of the operator's machine in a [`Cut`].
 pub const OPERATOR: &str = "operator";
 
 /// Whether all the host's traffic is dropped, because it is cut off, paused or dead.
@@ -30,9 +30,9 @@ pub fn cut_from(host: &str, cuts: &[Cut]) -> Vec<String> {
     let mut others = BTreeSet::new();
     for cut in cuts {
         let Cut::Between(a, b) = cut else { continue };
-        for (here, there) in [(a, b), (b, a)] {
-            if here.iter().any(|h| h == host) {
-                others.extend(there.iter().cloned());
+        for (side, other_side) in [(a, b), (b, a)] {
+            if side.iter().any(|h| h == host) {
+                others.extend(other_side.iter().cloned());
             }
         }
     }
@@ -42,30 +42,30 @@ pub fn cut_from(host: &str, cuts: &[Cut]) -> Vec<String> {
 /// Renders the nftables ruleset for these hosts and cuts.
 pub fn ruleset(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
     let table = names.bridge();
-    let cable = |name: &str, network: usize| {
-        let host = hosts.iter().find(|h| h.name == name && h.networks().any(|own| own == network))?;
+    let interface_of = |name: &str, network: usize| {
+        let host = hosts.iter().find(|h| h.name == name && h.networks().any(|number| number == network))?;
         Some(quoted(&names.cable(host.index, network)))
     };
-    let (mut alone, mut between, mut operator) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    let (mut isolated_interfaces, mut between, mut operator) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
     for (host, network) in hosts.iter().flat_map(|host| host.networks().map(move |network| (host, network))) {
-        let own = quoted(&names.cable(host.index, network));
+        let own_interface = quoted(&names.cable(host.index, network));
         for other in cut_from(&host.name, cuts) {
-            match cable(&other, network) {
-                Some(theirs) => _ = between.insert(format!("{own} . {theirs}")),
-                None if other == OPERATOR => _ = operator.insert(own.clone()),
+            match interface_of(&other, network) {
+                Some(peer_interface) => _ = between.insert(format!("{own_interface} . {peer_interface}")),
+                None if other == OPERATOR => _ = operator.insert(own_interface.clone()),
                 None => {}
             }
         }
         if is_link_cut(OPERATOR, network, cuts) {
-            operator.insert(own.clone());
+            operator.insert(own_interface.clone());
         }
         if isolated(host, cuts) || is_link_cut(&host.name, network, cuts) {
-            alone.insert(own);
+            isolated_interfaces.insert(own_interface);
         }
     }
     let chains = [
-        chain("entering", "prerouting", "iifname", &alone),
-        chain("leaving", "postrouting", "oifname", &alone),
+        chain("entering", "prerouting", "iifname", &isolated_interfaces),
+        chain("leaving", "postrouting", "oifname", &isolated_interfaces),
         chain("between", "forward", "iifname . oifname", &between),
         chain("to_operator", "input", "iifname", &operator),
         chain("from_operator", "output", "oifname", &operator),
@@ -73,19 +73,19 @@ pub fn ruleset(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
     ]
     .concat();
     // Adding before deleting makes the deletion succeed whether or not the table exists.
-    let fresh = format!("add table bridge {table}\ndelete table bridge {table}\n");
-    if chains.is_empty() { fresh } else { format!("{fresh}table bridge {table} {{\n{chains}}}\n") }
+    let reset = format!("add table bridge {table}\ndelete table bridge {table}\n");
+    if chains.is_empty() { reset } else { format!("{reset}table bridge {table} {{\n{chains}}}\n") }
 }
 
 fn impairments(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
     let chains = |(number, cut): (usize, &Cut)| {
         let Cut::Impaired { host, impairment } = cut else { return None };
         let (host, name) = (hosts.iter().find(|it| it.name == *host)?, format!("impair{number}"));
-        let cables: Vec<_> = host.networks().map(|network| quoted(&names.cable(host.index, network))).collect();
-        let cables = cables.join(", ");
+        let interfaces: Vec<_> = host.networks().map(|network| quoted(&names.cable(host.index, network))).collect();
+        let interfaces = interfaces.join(", ");
         let hook = |hook: &str, key: &str, action: &str| {
             format!(
-                "  chain {name}_{hook} {{ type filter hook {hook} priority -300; {key} {{ {cables} }} {action}; }}\n"
+                "  chain {name}_{hook} {{ type filter hook {hook} priority -300; {key} {{ {interfaces} }} {action}; }}\n"
             )
         };
         let jump = format!("jump {name}");
@@ -110,7 +110,7 @@ fn flapping(name: &str) -> String {
     )
 }
 
-/// A chain that drops what matches any of the elements; nothing when there are none.
+/// A chain that drops the packets that match any of the elements. Empty if there are no elements.
 fn chain(name: &str, hook: &str, key: &str, elements: &BTreeSet<String>) -> String {
     if elements.is_empty() {
         return String::new();
@@ -171,12 +171,12 @@ mod tests {
     }
 
     #[test]
-    fn no_fault_no_table() {
+    fn the_ruleset_has_no_table_without_faults() {
         assert_eq!(rules(&hosts(), &[]), "add table bridge LAB\ndelete table bridge LAB\n");
     }
 
     #[test]
-    fn a_link_is_cut_both_ways() {
+    fn a_partition_drops_traffic_in_both_directions() {
         let text = rules(&hosts(), &[Cut::Between(vec!["node1".into()], vec!["node2".into(), OPERATOR.into()])]);
         let expected = "\
 add table bridge LAB
@@ -200,7 +200,7 @@ table bridge LAB {
     }
 
     #[test]
-    fn a_cut_covers_all_networks_unless_it_names_one() {
+    fn a_host_cut_affects_all_networks_and_a_link_cut_only_one() {
         let mut hosts = hosts();
         hosts[0].links.insert(1, [10, 88, 1, 11].into());
         let link = |host: &str| Cut::Link { host: host.to_owned(), network: 1, unplugged: false };
@@ -215,7 +215,7 @@ table bridge LAB {
     }
 
     #[test]
-    fn a_paused_host_is_isolated_and_cuts_outlast_its_resumption() {
+    fn a_paused_host_is_isolated_and_resuming_it_keeps_other_cuts() {
         let mut hosts = hosts();
         hosts[1].power = Power::Paused;
         let cuts = [Cut::Host("node1".into())];

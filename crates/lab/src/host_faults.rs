@@ -8,7 +8,7 @@ use crate::{Error, Lab, Result};
 
 const PREFIX: &str = "quorate-lab-fault-";
 
-/// The root filesystem of a container is the machine's own, so it is refused.
+/// Refuses a container's root filesystem, because it is shared with this machine.
 const EXHAUST: &str = r#"
 cd "$1"
 [ "$(stat -c %d .)" != "$(stat -c %d /)" ] && [ "$(stat -f -c %d .)" -lt 1000000 ] ||

@@ -1,4 +1,4 @@
-//! Debian's kernel for emulated hosts, and the layer that it needs over the lab's root: cached alongside the roots.
+//! Caches Debian's kernel for emulated hosts, and the overlay layer that it needs on top of the root filesystem.
 //!
 //! Containers need neither, so they are not part of the root's recipe, and are fetched only for labs with an emulated
 //! host.
@@ -10,15 +10,15 @@ use crate::{Architecture, Release, Result, Site, root};
 
 const UNPACK: &str = include_str!("kernel.sh");
 
-/// A kernel, and the directory to lay over the root.
+/// A kernel, and its overlay layer.
 #[derive(Clone, Debug)]
 pub struct Kernel {
     pub image: PathBuf,
     pub layer: PathBuf,
 }
 
-/// The kernel for this program's recipe, fetched now if it is not in the cache. `root` is a root filesystem of this
-/// machine's architecture, and must be a bare one if the kernel is for another.
+/// The kernel for this binary's recipe, fetched now if it is not in the cache. `root` is a root filesystem of this
+/// machine's architecture, and must be a bare one if the kernel's architecture differs.
 pub fn ensure(site: &Site, root: &Path, release: Release, architecture: Architecture) -> Result<Kernel> {
     let entry = site.cache.join(format!("kernel-{}", root::recipe_hash(release, architecture.debian(), UNPACK)));
     let doing = "fetching the kernel of emulated hosts";

@@ -43,7 +43,7 @@ pub enum Health {
 }
 
 impl Health {
-    /// The word that `quorate lab status` prints.
+    /// The label that `quorate lab status` prints.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Running => "running",
@@ -63,9 +63,9 @@ pub struct HostStatus {
     pub health: Health,
     /// The PID on this machine of the host's init process, or of QEMU for a virtual machine.
     pub pid: Option<u32>,
-    /// The hosts (or the operator) that it is cut from by [`Cut::Between`].
+    /// The hosts (or the operator) from which a [`Cut::Between`] separates it.
     pub cut_from: Vec<String>,
-    /// Its addresses on the additional networks, by their names.
+    /// Its addresses on the additional networks, by network name.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub addresses: BTreeMap<String, Ipv4Addr>,
     /// The networks to which its link is cut by [`Cut::Link`].
@@ -99,7 +99,6 @@ impl Lab {
         &self.state.hosts
     }
 
-    /// One host by its name.
     pub fn host(&self, name: &str) -> Result<&HostState> {
         self.state.host(name)
     }
@@ -162,7 +161,7 @@ impl Lab {
 
     /// Kills several hosts. All are isolated before the first process is killed.
     pub fn kill_all(&mut self, hosts: &[&str]) -> Result<()> {
-        let (_held, cgroups) = self.set_power(hosts, Power::Off)?;
+        let (_lock, cgroups) = self.set_power(hosts, Power::Off)?;
         cgroups.iter().try_for_each(Cgroup::kill)
     }
 
@@ -177,7 +176,7 @@ impl Lab {
         if let Some(host) = paused {
             return Err(self.wrong_state(&host.name, "paused", "resume it instead"));
         }
-        let (_held, cgroups) = self.set_power(hosts, Power::On)?;
+        let (_lock, cgroups) = self.set_power(hosts, Power::On)?;
         let started: Vec<HostState> = hosts.iter().map(|h| self.host(h).cloned()).collect::<Result<_>>()?;
         for (host, cgroup) in started.iter().zip(&cgroups) {
             if !cgroup.populated() {
@@ -195,7 +194,7 @@ impl Lab {
     /// Pauses several hosts at the same time.
     pub fn pause_all(&mut self, hosts: &[&str]) -> Result<()> {
         self.require_alive(hosts, "start it first")?;
-        let (_held, cgroups) = self.set_power(hosts, Power::Paused)?;
+        let (_lock, cgroups) = self.set_power(hosts, Power::Paused)?;
         cgroups.iter().try_for_each(|c| c.freeze(true))
     }
 
@@ -212,9 +211,9 @@ impl Lab {
         self.set_power(hosts, Power::On).map(drop)
     }
 
-    /// Adds a network fault. Cuts add up until [`Lab::heal`] or [`Lab::heal_cut`].
+    /// Adds a network fault. Cuts accumulate until [`Lab::heal`] or [`Lab::heal_cut`].
     pub fn cut(&mut self, cut: Cut) -> Result<()> {
-        let _held = self.refresh()?;
+        let _lock = self.refresh()?;
         for name in cut.names().filter(|n| matches!(cut, Cut::Host(_) | Cut::Impaired { .. }) || *n != OPERATOR) {
             self.state.host(name)?;
         }
@@ -223,7 +222,7 @@ impl Lab {
             self.state.cuts.push(cut);
         }
         self.state.save(&self.site)?;
-        unplugged.iter().try_for_each(|cable| network::set_carrier(cable, false))?;
+        unplugged.iter().try_for_each(|interface| network::set_carrier(interface, false))?;
         faults::apply(&self.names, &self.state.hosts, &self.state.cuts)
     }
 
@@ -237,17 +236,17 @@ impl Lab {
         self.retain_cuts(|c| c != cut)
     }
 
-    fn retain_cuts(&mut self, stays: impl Fn(&Cut) -> bool) -> Result<()> {
-        let _held = self.refresh()?;
-        for cut in self.state.cuts.iter().filter(|cut| !stays(cut)) {
-            self.unplugged_cable(cut)?.iter().try_for_each(|cable| network::set_carrier(cable, true))?;
+    fn retain_cuts(&mut self, should_keep: impl Fn(&Cut) -> bool) -> Result<()> {
+        let _lock = self.refresh()?;
+        for cut in self.state.cuts.iter().filter(|cut| !should_keep(cut)) {
+            self.unplugged_cable(cut)?.iter().try_for_each(|name| network::set_carrier(name, true))?;
         }
-        self.state.cuts.retain(stays);
+        self.state.cuts.retain(should_keep);
         self.state.save(&self.site)?;
         faults::apply(&self.names, &self.state.hosts, &self.state.cuts)
     }
 
-    /// The cable that loses its carrier by this cut, if any. Refuses a link that cannot be cut in this way.
+    /// The interface that loses its carrier through this cut, if any. Fails if the link cannot be cut in this way.
     fn unplugged_cable(&self, cut: &Cut) -> Result<Option<String>> {
         let Cut::Link { host: name, network, unplugged } = cut else { return Ok(None) };
         let host = self.state.hosts.iter().find(|host| host.name == *name);
@@ -264,7 +263,7 @@ impl Lab {
     /// The current status of each host, in order.
     pub fn status(&self) -> Result<Vec<HostStatus>> {
         let state = State::load(&self.site, &self.state.name)?;
-        let of_host = |host: &HostState| {
+        let host_status = |host: &HostState| {
             let cgroup = self.cgroup(host.index)?;
             let pid = match host.kind {
                 Kind::Container => cgroup.leader(),
@@ -290,7 +289,7 @@ impl Lab {
                 cut_links,
             })
         };
-        state.hosts.iter().map(of_host).collect()
+        state.hosts.iter().map(host_status).collect()
     }
 
     /// Removes the lab completely.
@@ -325,15 +324,15 @@ impl Lab {
 
     /// Takes the lab's lock and reads its state again: another process may have changed it.
     pub(crate) fn refresh(&mut self) -> Result<File> {
-        let held = lock_lab(&self.site, &self.state.name)?;
+        let lock = lock_lab(&self.site, &self.state.name)?;
         self.state = State::load(&self.site, &self.state.name)?;
-        Ok(held)
+        Ok(lock)
     }
 
     /// Records the hosts' power state and updates the nftables rules. Returns the lab's lock, and the hosts' cgroups in
     /// order.
     fn set_power(&mut self, hosts: &[&str], power: Power) -> Result<(File, Vec<Cgroup>)> {
-        let held = self.refresh()?;
+        let lock = self.refresh()?;
         let mut cgroups = Vec::new();
         for name in hosts {
             let host = self.state.host_mut(name)?;
@@ -343,10 +342,10 @@ impl Lab {
         }
         self.state.save(&self.site)?;
         faults::apply(&self.names, &self.state.hosts, &self.state.cuts)?;
-        Ok((held, cgroups))
+        Ok((lock, cgroups))
     }
 
-    /// Refuses if a host is dead; returns the hosts' cgroups in order.
+    /// Fails if a host is dead. Returns the hosts' cgroups in order.
     fn require_alive(&self, hosts: &[&str], hint: &'static str) -> Result<Vec<Cgroup>> {
         let alive = |name: &&str| {
             let cgroup = self.cgroup(self.host(name)?.index)?;

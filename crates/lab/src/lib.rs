@@ -1,4 +1,4 @@
-//! Test hosts with real systemd on one machine, and faults from outside them.
+//! Test hosts with real systemd on one machine, and fault injection from outside them.
 //!
 //! A lab is a bridge with N systemd-nspawn containers on it: real systemd, sshd, Debian packages, VRRP, multicast. Some
 //! hosts may be virtual machines instead, which are slow but lose unflushed data when killed. A host is isolated before
@@ -12,10 +12,10 @@
 //! | file | purpose |
 //! |---|---|
 //! | [`options`] | a lab's specification |
-//! | [`site`] | where labs and roots live on this machine |
+//! | [`site`] | the state and cache directories |
 //! | [`root`] | the Debian tree that all hosts share: recipe, cache |
 //! | `system`, `derived` | the root filesystems of profiles and of ARM hosts, derived from that tree |
-//! | [`names`] | every name that a lab uses, from its name alone |
+//! | [`names`] | resource names, derived from the lab's name |
 //! | [`network`] | bridges and interfaces |
 //! | `subnets` | free subnets |
 //! | `links` | additional networks |
@@ -26,11 +26,11 @@
 //! | [`disk`] | the per-host files of a disk |
 //! | [`container`] | starting a host, running a command in it |
 //! | [`vm`], [`kernel`] | the same for a virtual machine, and the kernel that it boots |
-//! | [`undo`] | processes that undo a fault when its operator is gone |
+//! | [`undo`] | processes that undo a fault if the injecting process has died |
 //! | [`state`] | the state file |
 //! | [`saved`] | disk snapshots from which other labs start |
 //! | [`up`], [`down`] | creation and removal |
-#![allow(clippy::disallowed_methods)] // Containers, bridges and rulesets are made by system programs: this crate's whole purpose.
+#![allow(clippy::disallowed_methods)] // Containers, bridges and rulesets are created by running system tools.
 
 mod capacity;
 pub mod cgroup;
@@ -84,5 +84,4 @@ pub use undo::{Armed, Supervisor, Undo, supervise};
 pub use wire::Architecture;
 pub use wire::fault::Impairment;
 
-/// What the operations of this crate return.
 pub type Result<T> = std::result::Result<T, Error>;

@@ -18,7 +18,7 @@ use crate::{Error, Lab, Result, network, subnets};
 
 /// The name of network number 0, which every lab has.
 pub const FIRST_NETWORK: &str = "cluster";
-/// The number is one digit in interface names.
+/// Interface names have one digit for the network number.
 const MAX_NETWORKS: usize = 9;
 
 /// systemd-nspawn creates the additional veth interfaces at each boot, but attaches them to no bridge. This script
@@ -37,13 +37,13 @@ shift
 exec "$@"
 "#;
 
-/// An additional network as it is requested.
+/// The specification of an additional network.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NetworkSpec {
     pub name: String,
-    /// `None`: a free one.
+    /// `None` selects a free subnet.
     pub subnet: Option<Ipv4Net>,
-    /// The hosts on it; `None`: all of them, at .11, .12, …
+    /// The attached hosts. `None` attaches all hosts, at .11, .12, …
     pub hosts: Option<Vec<HostSpec>>,
     /// Addresses that the operator's machine must not take, such as virtual IPs.
     pub reserved: Vec<Ipv4Addr>,
@@ -62,7 +62,7 @@ impl FromStr for NetworkSpec {
     }
 }
 
-/// Chooses the subnets apart from the `used` ones, and gives the hosts their addresses.
+/// Chooses subnets that do not overlap the `used` ones, and assigns the hosts' addresses.
 pub(crate) fn allocate(
     specs: &[NetworkSpec],
     hosts: &mut [HostState],
@@ -110,12 +110,12 @@ pub(crate) fn configure(etc: &Path, state: &State, host: &HostState) -> Result<(
         return Ok(());
     }
     let mut unit = "[Service]\n".to_owned();
-    for ((number, address), card) in host.links.iter().zip(1..) {
+    for ((number, address), nic) in host.links.iter().zip(1..) {
         let Some(network) = state.networks.get(number - 1) else { continue };
         let (name, prefix) = (format!("host{number}"), network.subnet.prefix_len());
-        // An emulated host numbers its cards itself.
+        // In an emulated host, the interface is called `ethN` and must be renamed.
         unit += &format!(
-            "ExecStartPost=/bin/sh -c '[ -e /sys/class/net/{name} ] || ip link set eth{card} name {name}'\n\
+            "ExecStartPost=/bin/sh -c '[ -e /sys/class/net/{name} ] || ip link set eth{nic} name {name}'\n\
              ExecStartPost=/bin/ip link set {name} up\n\
              ExecStartPost=/bin/ip address replace {address}/{prefix} dev {name}\n"
         );
@@ -126,16 +126,16 @@ pub(crate) fn configure(etc: &Path, state: &State, host: &HostState) -> Result<(
     fs::write(&path, unit).doing("cannot write", &path)
 }
 
-/// Appends `systemd-nspawn` to a command line, with the host's additional cables.
+/// Appends `systemd-nspawn` to a command line, with the host's additional veth interfaces.
 pub(crate) fn append_nspawn(command: &mut Command, names: &Names, host: &HostState) -> Result<()> {
-    let cable = |number: &usize| names.cable(host.index, *number);
+    let veth = |number: &usize| names.cable(host.index, *number);
     if !host.links.is_empty() {
-        host.links.keys().try_for_each(|number| network::remove_link(&cable(number)))?;
-        let pairs: Vec<_> = host.links.keys().map(|n| format!("{}={}", cable(n), names.bridge_of(*n))).collect();
+        host.links.keys().try_for_each(|number| network::remove_link(&veth(number)))?;
+        let pairs: Vec<_> = host.links.keys().map(|n| format!("{}={}", veth(n), names.bridge_of(*n))).collect();
         command.args(["sh", "-c", ATTACH, "attach", &pairs.join(" ")]);
     }
     command.arg("systemd-nspawn");
-    command.args(host.links.keys().map(|number| format!("--network-veth-extra={}:host{number}", cable(number))));
+    command.args(host.links.keys().map(|number| format!("--network-veth-extra={}:host{number}", veth(number))));
     Ok(())
 }
 
@@ -152,7 +152,7 @@ impl State {
         std::iter::once(FIRST_NETWORK).chain(self.networks.iter().map(|network| network.name.as_str()))
     }
 
-    /// A host's addresses on the additional networks, by their names.
+    /// A host's addresses on the additional networks, by network name.
     pub(crate) fn addresses_of(&self, host: &HostState) -> BTreeMap<String, Ipv4Addr> {
         let named = |(name, number): (&str, usize)| Some((name.to_owned(), *host.links.get(&number)?));
         self.network_names().zip(0..).filter_map(named).collect()
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn each_network_has_its_own_name_and_subnet() {
+    fn networks_need_distinct_names_and_non_overlapping_subnets() {
         assert_eq!(allocated(&["a", "b=10.7.0.0/24", "c"]).unwrap(), "{1: 10.89.0.12, 2: 10.7.0.12, 3: 10.89.1.12}");
         let refused: [&[&str]; 6] =
             [&["cluster"], &["a", "a"], &["A"], &["a=x"], &["a=10.88.0.0/24"], &["a", "b=10.89.0.0/16"]];

@@ -1,7 +1,7 @@
-//! Every name that a lab uses on the machine, derived from where its state lives and what it is called.
+//! The names of a lab's resources on the machine, derived from its state directory and its name.
 //!
-//! Because names derive, whatever a crash left behind can be found again without a record of it. Interface names hold
-//! at most 15 characters, hence the short tag instead of the lab's name.
+//! Because the names are derived, the leftovers of a crash can be found without a record. Interface names have at most
+//! 15 characters, so they contain a short hash instead of the lab's name.
 
 use std::path::{Path, PathBuf};
 
@@ -9,10 +9,10 @@ use sha2::{Digest, Sha256};
 
 use crate::{Error, Result};
 
-/// What every interface, table and cgroup of a lab starts with.
+/// The prefix in the names of a lab's interfaces, tables and cgroups.
 pub const PREFIX: &str = "qlab";
 
-/// The names of one lab.
+/// The resource names of one lab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Names {
     tag: String,
@@ -32,16 +32,16 @@ impl Names {
     /// Recovers the names from a bridge, cgroup or table found on the machine; `None` if it is not a lab's.
     pub fn of_leftover(found: &str) -> Option<Self> {
         let tag = found.strip_prefix(PREFIX)?;
-        let ours = tag.len() == 4 && tag.bytes().all(|b| b.is_ascii_digit() || (b'a'..=b'f').contains(&b));
-        ours.then(|| Self { tag: tag.to_owned() })
+        let is_lab_tag = tag.len() == 4 && tag.bytes().all(|b| b.is_ascii_digit() || (b'a'..=b'f').contains(&b));
+        is_lab_tag.then(|| Self { tag: tag.to_owned() })
     }
 
-    /// The bridge; the nftables table and the cgroup bear the same name.
+    /// The bridge; the nftables table and the cgroup have the same name.
     pub fn bridge(&self) -> String {
         format!("{PREFIX}{}", self.tag)
     }
 
-    /// The container of the host with this index, counted from 1.
+    /// The systemd-nspawn or QEMU machine name of the host with this index, counted from 1.
     pub fn machine(&self, index: usize) -> String {
         format!("{PREFIX}{}-{index:03}", self.tag)
     }
@@ -62,12 +62,12 @@ impl Names {
         if network == 0 { self.bridge() } else { format!("{}n{network}", self.bridge()) }
     }
 
-    /// The machine's end of the host's cable to the network with this number.
+    /// The machine's end of the host's veth pair or TAP device on the network with this number.
     pub fn cable(&self, index: usize, network: usize) -> String {
         if network == 0 { self.link(index) } else { format!("v{network}-{}", self.machine(index)) }
     }
 
-    /// Whether an interface is a cable or an additional bridge of this lab.
+    /// Whether an interface is a host interface or an additional bridge of this lab.
     pub fn owns_link(&self, interface: &str) -> bool {
         first_bridge_of(interface) == Some(self.bridge().as_str())
     }
@@ -77,25 +77,25 @@ impl Names {
 pub fn first_bridge_of(interface: &str) -> Option<&str> {
     let is_number = |c: char| c.is_ascii_digit();
     match interface.strip_prefix('v') {
-        Some(cable) => Some(cable.strip_prefix(|c| c == 'b' || is_number(c))?.strip_prefix('-')?.rsplit_once('-')?.0),
+        Some(rest) => Some(rest.strip_prefix(|c| c == 'b' || is_number(c))?.strip_prefix('-')?.rsplit_once('-')?.0),
         None => interface.strip_suffix(is_number)?.strip_suffix('n'),
     }
 }
 
-/// The directory of the host with this index inside its lab's.
+/// The directory of the host with this index inside the lab's directory.
 pub fn host_dir(lab_dir: &Path, index: usize) -> PathBuf {
     lab_dir.join(format!("host{index:03}"))
 }
 
 /// Checks a lab's or a host's name: it becomes a directory, a hostname and part of overlay options.
 pub fn check(what: &'static str, name: &str, max: usize) -> Result<()> {
-    let inner = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
-    let good = !name.is_empty()
+    let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
+    let is_valid = !name.is_empty()
         && name.len() <= max
-        && name.bytes().all(inner)
+        && name.bytes().all(is_allowed)
         && !name.starts_with('-')
         && !name.ends_with('-');
-    if good { Ok(()) } else { Err(Error::BadName { what, name: name.to_owned(), max }) }
+    if is_valid { Ok(()) } else { Err(Error::BadName { what, name: name.to_owned(), max }) }
 }
 
 #[cfg(test)]
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn interface_names_fit_the_kernel() {
+    fn interface_names_have_at_most_15_characters() {
         let names = Names::new(Path::new("/var/lib/quorate-lab"), "a-lab-with-a-rather-long-name");
         assert_eq!(names.bridge().len(), 8);
         assert_eq!(names.link(250).len(), 15);
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn only_our_names_are_leftovers() {
+    fn only_lab_bridges_and_interfaces_are_recognized() {
         let names = Names::new(Path::new("/a"), "default");
         assert_eq!(Names::of_leftover(&names.bridge()), Some(names.clone()));
         for foreign in ["qlab", "qlabtest", "qlab12345", "docker0", "br0", "qlabABCD", "virbr0"] {
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_labels() {
+    fn lab_names_must_be_dns_labels() {
         for good in ["default", "a", "t-1", "node1"] {
             assert!(check("lab", good, 32).is_ok(), "{good}");
         }

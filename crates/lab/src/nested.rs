@@ -38,19 +38,20 @@ pub fn boot(command: &mut Command) {
     command.args(["--bind=/dev/null:/dev/kmsg", "--", "/bin/sh", "-c", INIT]);
 }
 
-/// A lab's cgroup in each controller of cgroup v1: below this process's own, so that its limits hold for the hosts.
+/// A lab's cgroup in each cgroup v1 controller. It is a child of this process's cgroup, whose limits therefore apply to
+/// the hosts.
 pub fn controllers(bridge: &str) -> Result<Vec<PathBuf>> {
     let own = fs::read_to_string("/proc/self/cgroup").doing("cannot read", "/proc/self/cgroup")?;
     Ok(lab_cgroups_below(&own, bridge))
 }
 
 fn lab_cgroups_below(own: &str, bridge: &str) -> Vec<PathBuf> {
-    let place = |line: &str| {
+    let lab_cgroup = |line: &str| {
         let (controller, path) = line.split_once(':')?.1.split_once(":/")?;
         let lab = Path::new("/sys/fs/cgroup").join(controller).join(path).join(format!("{}-{bridge}", names::PREFIX));
         (!controller.is_empty() && !controller.starts_with("name=")).then_some(lab)
     };
-    own.lines().filter_map(place).collect()
+    own.lines().filter_map(lab_cgroup).collect()
 }
 
 /// Creates a `cpuset` cgroup and its parents. Each copies its parent's CPUs and memory nodes, because a new one has
@@ -76,7 +77,7 @@ mod tests {
     #[test]
     fn lab_cgroups_are_children_of_the_callers_cgroups() {
         let own = "9:name=systemd:/\n4:memory:/jobs/7\n1:cpu,cpuacct:/\n0::/\n";
-        let place = |path: &str| PathBuf::from(format!("/sys/fs/cgroup/{path}/{}-b", names::PREFIX));
-        assert_eq!(lab_cgroups_below(own, "b"), [place("memory/jobs/7"), place("cpu,cpuacct")]);
+        let cgroup = |path: &str| PathBuf::from(format!("/sys/fs/cgroup/{path}/{}-b", names::PREFIX));
+        assert_eq!(lab_cgroups_below(own, "b"), [cgroup("memory/jobs/7"), cgroup("cpu,cpuacct")]);
     }
 }

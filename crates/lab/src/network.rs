@@ -42,9 +42,10 @@ pub fn create_tap(names: &Names, index: usize, network: usize) -> Result<()> {
 }
 
 /// Sets a container's veth interface up or down. Succeeds if the host is dead and has no interface.
-pub fn set_carrier(cable: &str, carrier: bool) -> Result<()> {
-    let set = run("switching a cable", "ip", &["link", "set", "dev", cable, if carrier { "up" } else { "down" }], &[]);
-    if Path::new("/sys/class/net").join(cable).exists() { set.map(drop) } else { Ok(()) }
+pub fn set_carrier(interface: &str, carrier: bool) -> Result<()> {
+    let result =
+        run("switching a cable", "ip", &["link", "set", "dev", interface, if carrier { "up" } else { "down" }], &[]);
+    if Path::new("/sys/class/net").join(interface).exists() { result.map(drop) } else { Ok(()) }
 }
 
 /// The state directory of the lab that owns a bridge, from the bridge's alias.
@@ -68,10 +69,10 @@ pub fn remove(names: &Names) -> Result<()> {
 /// Removes an interface if it exists. The kernel removes a dead host's interface asynchronously, and until then its
 /// name is taken.
 pub fn remove_link(interface: &str) -> Result<()> {
-    let there = || Path::new("/sys/class/net").join(interface).exists();
-    if !there() {
+    let link_exists = || Path::new("/sys/class/net").join(interface).exists();
+    if !link_exists() {
         return Ok(());
     }
     let removed = run("removing a network interface", "ip", &["link", "delete", "dev", interface], &[]);
-    if there() { removed.map(drop) } else { Ok(()) }
+    if link_exists() { removed.map(drop) } else { Ok(()) }
 }

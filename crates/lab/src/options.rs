@@ -27,7 +27,7 @@ pub enum Hosts {
     Listed {
         subnet: Ipv4Net,
         hosts: Vec<HostSpec>,
-        /// Addresses that must stay free for others, such as virtual IPs: the operator's machine takes none of them.
+        /// Addresses that the operator's machine must not take, such as virtual IPs.
         reserved: Vec<Ipv4Addr>,
     },
     /// The hosts of the lab saved in this directory, with their disks and their subnet.
@@ -43,7 +43,7 @@ pub struct Filesystem {
     pub mib: u64,
 }
 
-/// The smallest filesystem that an engine can be tried on, and the largest that a test machine should carry per host.
+/// From the minimum that an engine needs to the maximum that a test machine should store per host.
 const FILESYSTEM_MIB: std::ops::RangeInclusive<u64> = 32..=16 * 1024;
 
 impl FromStr for Filesystem {
@@ -67,10 +67,12 @@ impl FromStr for Filesystem {
 
 impl Filesystem {
     fn check(&self) -> Result<()> {
-        let plain = self.path.components().skip(1).all(|c| matches!(c, Component::Normal(_)));
-        let good =
-            self.path.is_absolute() && plain && self.path != Path::new("/") && FILESYSTEM_MIB.contains(&self.mib);
-        if good { Ok(()) } else { Err(Error::BadFilesystem(format!("{}={}", self.path.display(), self.mib))) }
+        let is_normalized = self.path.components().skip(1).all(|c| matches!(c, Component::Normal(_)));
+        let is_valid = self.path.is_absolute()
+            && is_normalized
+            && self.path != Path::new("/")
+            && FILESYSTEM_MIB.contains(&self.mib);
+        if is_valid { Ok(()) } else { Err(Error::BadFilesystem(format!("{}={}", self.path.display(), self.mib))) }
     }
 }
 
@@ -93,9 +95,8 @@ pub struct Options {
     pub vm_size: Size,
     /// The architecture of the virtual machines. ARM hosts are always bare.
     pub vm_architecture: Architecture,
-    /// The system that the hosts imitate.
+    /// The distribution that the hosts imitate.
     pub profile: Profile,
-    /// The Debian that the hosts run.
     pub release: Release,
     /// Hosts with systemd and sshd, and neither engines nor a package manager.
     pub bare: bool,
@@ -112,7 +113,7 @@ pub struct Options {
 }
 
 impl Hosts {
-    /// Hosts as a cluster file describes them. A lab is one bridge with IPv4 addresses: what does not fit is refused.
+    /// The hosts of a cluster file. Fails unless all are in one IPv4 network, because they share a bridge.
     pub fn listed(networks: &[IpNet], hosts: &[(String, IpAddr)], reserved: &[IpAddr]) -> Result<Self> {
         let v4 = |a: &IpAddr| match a {
             IpAddr::V4(a) => Some(*a),
@@ -123,13 +124,13 @@ impl Hosts {
             None => Err(Error::NotForLab(format!("host {name} has the IPv6 address {address}"))),
         });
         let hosts: Vec<_> = listed.collect::<Result<_>>()?;
-        let around_all = |net: &IpNet| match net {
+        let contains_all_hosts = |net: &IpNet| match net {
             IpNet::V4(net) if hosts.iter().all(|h| net.contains(&h.address)) => Some(*net),
             _ => None,
         };
         let subnet = networks
             .iter()
-            .find_map(around_all)
+            .find_map(contains_all_hosts)
             .ok_or_else(|| Error::NotForLab("its hosts are not all in one of its IPv4 networks".to_owned()))?;
         Ok(Self::Listed { subnet, hosts, reserved: reserved.iter().filter_map(v4).collect() })
     }
@@ -154,12 +155,11 @@ impl Options {
             volatile: false,
             layer: None,
             nested: false,
-            // 30 hosts took 7 s on two busy cores; a slow disk after a fresh build of the root may multiply that.
+            // 30 hosts boot in 7 s on two busy cores, but a slow disk right after a root build takes much longer.
             deadline: Duration::from_secs(120),
         }
     }
 
-    /// Refuses names and filesystems that could not be used.
     pub(crate) fn check(&self) -> Result<()> {
         names::check("lab", &self.name, 32)?;
         self.check_systems()?;
@@ -190,7 +190,7 @@ pub fn numbered(count: usize, subnet: Ipv4Net) -> Result<Vec<HostSpec>> {
     Ok(hosts.map(|(address, k)| HostSpec { name: format!("node{k}"), address }).collect())
 }
 
-/// Refuses hosts that cannot live on one bridge together.
+/// Checks the number of hosts, and that their names and addresses are valid and unique.
 pub fn check_hosts(subnet: Ipv4Net, hosts: &[HostSpec]) -> Result<()> {
     // The number in a machine's name has three digits.
     if hosts.is_empty() || hosts.len() > 250 {
@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn hosts_are_numbered_from_eleven() {
+    fn host_addresses_start_at_dot_11() {
         let hosts = numbered(3, FIRST_SUBNET).unwrap();
         assert_eq!(hosts[0], host("node1", "10.88.0.11"));
         assert_eq!(hosts[2], host("node3", "10.88.0.13"));
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn impossible_hosts_are_refused() {
+    fn invalid_or_duplicate_hosts_are_refused() {
         let subnet = "10.1.2.0/24".parse().unwrap();
         let cases: [&[HostSpec]; 6] = [
             &[],
@@ -289,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn candidates_begin_with_the_first_and_do_not_overlap() {
+    fn candidate_subnets_start_with_the_default_and_do_not_overlap() {
         let all: Vec<_> = candidate_subnets().collect();
         assert_eq!(all[0], FIRST_SUBNET);
         assert_eq!(all.len(), 257);

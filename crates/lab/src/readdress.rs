@@ -1,4 +1,4 @@
-//! Gives hosts other addresses, as their administrator would: on the interface and on the disk. Nothing is restarted.
+//! Changes host addresses as an administrator would: on the interface and on the disk. Nothing is restarted.
 
 use std::fs;
 use std::net::Ipv4Addr;
@@ -29,7 +29,7 @@ fi
 impl Lab {
     /// Gives one host another address of the lab's subnet.
     pub fn readdress(&mut self, host: &str, address: Ipv4Addr) -> Result<()> {
-        let _held = self.refresh()?;
+        let _lock = self.refresh()?;
         if address == self.state.operator {
             return Err(Error::DuplicateAddress(address));
         }
@@ -41,8 +41,8 @@ impl Lab {
 
     /// Moves all hosts and the operator's address to another subnet, by default a free one. Each keeps its host number.
     pub fn move_subnet(&mut self, subnet: Option<Ipv4Net>) -> Result<()> {
-        let _choosing = self.site.lock()?;
-        let _held = self.refresh()?;
+        let _site_lock = self.site.lock()?;
+        let _lock = self.refresh()?;
         let mut used = subnets::used_subnets();
         used.extend(lab_subnets(&self.site));
         let (former, subnet) = (self.state.subnet, subnets::choose(subnet, &used)?);
@@ -55,15 +55,15 @@ impl Lab {
         containment::confine(subnet)?;
         // The bridge keeps its former address too, so packets to the former subnet stay in this lab.
         let address = format!("{}/{}", next.operator, subnet.prefix_len());
-        let words = ["address", "add", &address, "broadcast", "+", "dev", &self.names.bridge()];
-        run("adding an address to the lab's bridge", "ip", &words, &[])?;
+        let args = ["address", "add", &address, "broadcast", "+", "dev", &self.names.bridge()];
+        run("adding an address to the lab's bridge", "ip", &args, &[])?;
         self.move_to(next)
     }
 
     fn check_move(&self, next: &State) -> Result<()> {
         let hosts: Vec<_> = next.hosts.iter().map(|h| HostSpec { name: h.name.clone(), address: h.address }).collect();
         check_hosts(next.subnet, &hosts)?;
-        for (status, host) in self.status()?.iter().zip(&next.hosts).filter(|(was, host)| was.address != host.address) {
+        for (status, host) in self.status()?.iter().zip(&next.hosts).filter(|(old, host)| old.address != host.address) {
             let (state, hint) = match (host.kind, status.health) {
                 (Kind::Vm, _) => ("a virtual machine", "only containers can change their address"),
                 (_, Health::Paused) => ("paused", "resume it first"),
@@ -76,10 +76,10 @@ impl Lab {
 
     fn move_to(&mut self, next: State) -> Result<()> {
         let gateway = next.operator.to_string();
-        for (was, host) in self.status()?.iter().zip(&next.hosts).filter(|(was, host)| was.address != host.address) {
-            let former = format!("{}/{}", was.address, self.state.subnet.prefix_len());
+        for (old, host) in self.status()?.iter().zip(&next.hosts).filter(|(old, host)| old.address != host.address) {
+            let former = format!("{}/{}", old.address, self.state.subnet.prefix_len());
             let address = format!("{}/{}", host.address, next.subnet.prefix_len());
-            if was.health == Health::Dead {
+            if old.health == Health::Dead {
                 let path = Disk::of(&self.dir, host.index).upper.join("etc/lab-network");
                 // The disk of a saved lab has the file in a lower layer.
                 fs::create_dir_all(path.with_file_name("")).doing("cannot create", &path)?;

@@ -1,4 +1,4 @@
-//! Waiting until hosts answer on SSH.
+//! Waits until hosts accept SSH connections.
 
 use std::fs;
 use std::io::Read;
@@ -94,7 +94,7 @@ fn observe(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, ma
     }
 }
 
-/// Whether something listens on a TCP port in the network namespace of a process.
+/// Whether a socket listens on a TCP port in the network namespace of a process.
 fn listens(pid: u32, port: u16) -> bool {
     let Ok(process) = Process::new(pid.cast_signed()) else { return false };
     [process.tcp(), process.tcp6()].iter().flatten().any(|table| has_listener(table, port))
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn only_listening_sockets_count() {
+    fn only_sockets_in_listen_state_are_listeners() {
         let table = "\
   sl  local_address rem_address   st tx_queue
    0: 00000000:0016 00000000:0000 0A 00000000:00000000 00:00000000 00000000 0 0 1

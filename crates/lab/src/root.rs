@@ -31,7 +31,6 @@ const MAX_CACHED_ROOTS: usize = 8;
 /// Unused paths, excluded to keep the root small.
 const EXCLUDED: [&str; 4] = ["/usr/share/man/*", "/usr/share/locale/*", "/usr/share/doc/*", "/usr/share/info/*"];
 
-/// Identifies a recipe.
 pub fn recipe_hash(release: Release, packages: &str, customize: &str) -> String {
     let mut hash = Sha256::new();
     for part in [BUILD_VERSION, release.suite(), packages, customize] {
@@ -44,8 +43,8 @@ pub fn recipe_hash(release: Release, packages: &str, customize: &str) -> String 
     hash.finalize().iter().take(6).map(|b| format!("{b:02x}")).collect()
 }
 
-/// The packages of hosts that are not bare. They have no package source, so this includes all that components usually
-/// need.
+/// The packages of hosts that are not bare. They have no package source, so this includes every package that
+/// components usually need.
 pub fn packages() -> Vec<&'static str> {
     let mut names: Vec<_> = components::installed::packages_for(&[]).iter().map(|package| package.name).collect();
     names.extend(SYSTEM_PACKAGES.split_whitespace().chain(TOOLS.split_whitespace()));
@@ -67,17 +66,17 @@ pub(crate) fn path(site: &Site, release: Release, bare: bool) -> PathBuf {
     site.cache.join(format!("root-{}", recipe_hash(release, &packages, &customize)))
 }
 
-/// The root for this program's recipe, built now if it is not in the cache.
+/// The root filesystem for this binary's recipe, built now if it is not in the cache.
 pub fn ensure(site: &Site, release: Release, bare: bool) -> Result<PathBuf> {
     create_dir(&site.cache, 0o755)?;
-    let held = lock_dir(&site.cache)?;
+    let lock = lock_dir(&site.cache)?;
     let root = path(site, release, bare);
     if !root.is_dir() {
         build(site, release, bare, &root)?;
     }
     mark_used(&root)?;
     prune(site, &root);
-    drop(held);
+    drop(lock);
     Ok(root)
 }
 
@@ -118,7 +117,7 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
 /// Unpacks packages of a release and their dependencies into `tree`, without running maintainer scripts. Then runs the
 /// script `text` on the tree, while the package files are still in its `/var/cache/apt/archives`.
 ///
-/// They come from this machine's own sources, or from those of an apt source list.
+/// The packages come from this machine's apt sources, or from the source list `list`.
 pub fn extract(
     work: &Path,
     (release, list): (Release, Option<&Path>),
@@ -134,7 +133,7 @@ pub fn extract(
     };
     let customize = script(work, "customize.sh", text)?;
     let mut args = vec!["--variant=extract".to_owned(), format!("--include={}", packages.join(","))];
-    // No program of the tree is run, so another architecture needs no emulator.
+    // No binary from the tree is run, so another architecture needs no emulator.
     args.extend([format!("--architectures={}", architecture.debian()), "--skip=check/qemu".to_owned()]);
     args.push("--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr".to_owned());
     args.extend(acquire_options().into_iter().map(|o| format!("--aptopt={o}")));
@@ -144,14 +143,12 @@ pub fn extract(
     run("unpacking Debian's packages", "mmdebstrap", &args, &[]).map(|_| ())
 }
 
-/// Writes the file with the sources that packages are taken from.
 pub(crate) fn sources(work: &Path, release: Release) -> Result<PathBuf> {
     let sources = work.join("lab.sources");
     fs::write(&sources, debian_sources(release)?).doing("cannot write", &sources)?;
     Ok(sources)
 }
 
-/// Writes a script that mmdebstrap is to run.
 pub(crate) fn script(work: &Path, name: &str, text: &str) -> Result<PathBuf> {
     let path = work.join(name);
     let file = File::options().write(true).create_new(true).mode(0o755).open(&path);
@@ -191,33 +188,34 @@ pub fn debian_sources(release: Release) -> Result<String> {
     files.insert(0, "/etc/apt/sources.list".into());
     let texts: Vec<(PathBuf, String)> =
         files.into_iter().filter_map(|path| fs::read_to_string(&path).ok().map(|text| (path, text))).collect();
-    let of = |there: Release| -> String {
+    let sources_from = |installed: Release| -> String {
         let sources = texts.iter().map(|(path, text)| match path.extension().and_then(|e| e.to_str()) {
-            Some("list") => one_line_sources(text, there, release),
-            Some("sources") => stanza_sources(text, there, release),
+            Some("list") => one_line_sources(text, installed, release),
+            Some("sources") => stanza_sources(text, installed, release),
             _ => String::new(),
         });
         sources.collect()
     };
-    let found = std::iter::once(release).chain(Release::ALL).map(of).find(|found| !found.is_empty());
+    let found = std::iter::once(release).chain(Release::ALL).map(sources_from).find(|found| !found.is_empty());
     found.ok_or(Error::NoSources { suite: release.suite() })
 }
 
-/// Maps a suite of the release `there` to the corresponding suite of `wanted`. `None` for any other suite.
-fn map_suite(suite: &str, there: Release, wanted: Release) -> Option<String> {
-    let part = suite.strip_prefix(there.suite())?.trim_end_matches('/');
+/// Maps a suite of the release `installed` to the corresponding suite of `wanted`. `None` for any other suite.
+fn map_suite(suite: &str, installed: Release, wanted: Release) -> Option<String> {
+    let part = suite.strip_prefix(installed.suite())?.trim_end_matches('/');
     ["", "-updates", "-security"].contains(&part).then(|| format!("{}{part}", wanted.suite()))
 }
 
 /// The Debian stanzas of a deb822 file, with their suites mapped to the wanted release.
-fn stanza_sources(text: &str, there: Release, wanted: Release) -> String {
+fn stanza_sources(text: &str, installed: Release, wanted: Release) -> String {
     let mut found = String::new();
     let lines: Vec<&str> = text.lines().filter(|l| !l.starts_with('#')).collect();
     for stanza in lines.split(|l| l.trim().is_empty()) {
         let field =
             |name: &str| stanza.iter().find_map(|l| l.strip_prefix(name)?.strip_prefix(':')).unwrap_or_default();
         let has = |name: &str, value: &str| field(name).split_whitespace().any(|v| v == value);
-        let suites: Vec<_> = field("Suites").split_whitespace().filter_map(|s| map_suite(s, there, wanted)).collect();
+        let suites: Vec<_> =
+            field("Suites").split_whitespace().filter_map(|s| map_suite(s, installed, wanted)).collect();
         if suites.is_empty() || !has("Types", "deb") || !has("Components", "main") || has("Enabled", "no") {
             continue;
         }
@@ -235,8 +233,8 @@ fn stanza_sources(text: &str, there: Release, wanted: Release) -> String {
     found
 }
 
-/// The Debian lines of a one-line file, as stanzas: the two formats do not mix in one file.
-fn one_line_sources(text: &str, there: Release, wanted: Release) -> String {
+/// The Debian lines of a one-line file, as deb822 stanzas: one file cannot mix both formats.
+fn one_line_sources(text: &str, installed: Release, wanted: Release) -> String {
     let mut found = String::new();
     for line in text.lines() {
         let Some(rest) = line.trim().strip_prefix("deb ") else { continue };
@@ -246,7 +244,7 @@ fn one_line_sources(text: &str, there: Release, wanted: Release) -> String {
         };
         let mut words = rest.split_whitespace();
         let (Some(uri), Some(suite)) = (words.next(), words.next()) else { continue };
-        let Some(suite) = map_suite(suite, there, wanted).filter(|_| words.any(|c| c == "main")) else { continue };
+        let Some(suite) = map_suite(suite, installed, wanted).filter(|_| words.any(|c| c == "main")) else { continue };
         let key = options.split_whitespace().find_map(|o| o.strip_prefix("signed-by="));
         let key = key.map(|k| format!("Signed-By: {k}\n")).unwrap_or_default();
         found.push_str(&format!("Types: deb\nURIs: {uri}\nSuites: {suite}\nComponents: main\n{key}\n"));
@@ -281,11 +279,13 @@ fn prune(site: &Site, current: &Path) {
     let is_root =
         |p: &PathBuf| p.is_dir() && p.file_name().and_then(|n| n.to_str()).is_some_and(|n| n.starts_with("root-"));
     let mut roots: Vec<PathBuf> = entries.flatten().map(|e| e.path()).filter(is_root).collect();
-    let used = |root: &PathBuf| fs::metadata(marker(root)).and_then(|m| m.modified()).unwrap_or(SystemTime::UNIX_EPOCH);
-    roots.sort_by_key(|r| std::cmp::Reverse(used(r)));
+    let last_used =
+        |root: &PathBuf| fs::metadata(marker(root)).and_then(|m| m.modified()).unwrap_or(SystemTime::UNIX_EPOCH);
+    roots.sort_by_key(|r| std::cmp::Reverse(last_used(r)));
     let in_use = state::roots_in_use(site);
-    let lately = |root: &PathBuf| used(root).elapsed().is_ok_and(|age| age < RECENT_USE);
-    let needed = |root: &PathBuf| root == current || in_use.contains(root) || lately(root) || is_used_by_process(root);
+    let is_recent = |root: &PathBuf| last_used(root).elapsed().is_ok_and(|age| age < RECENT_USE);
+    let needed =
+        |root: &PathBuf| root == current || in_use.contains(root) || is_recent(root) || is_used_by_process(root);
     for root in roots.into_iter().skip(MAX_CACHED_ROOTS).filter(|root| !needed(root)) {
         let _ = fs::remove_file(marker(&root));
         if let Err(error) = fs::remove_dir_all(&root) {
@@ -299,7 +299,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_part_of_the_recipe_counts() {
+    fn the_recipe_hash_depends_on_release_packages_and_script() {
         let recipe_hash = |packages, customize| recipe_hash(Release::Bookworm, packages, customize);
         let base = recipe_hash("a b", "c");
         assert_eq!(base.len(), 12);
@@ -311,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn only_debian_stanzas_are_taken() {
+    fn only_debian_main_stanzas_are_kept_from_deb822_sources() {
         let text = "\
 Types: deb deb-src
 # a comment
@@ -356,7 +356,7 @@ Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg
     }
 
     #[test]
-    fn only_debian_lines_are_taken() {
+    fn only_debian_main_lines_are_kept_from_one_line_sources() {
         let text = "\
 # deb mirror-x bookworm main
 deb mirror-a bookworm main contrib

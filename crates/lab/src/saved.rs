@@ -20,18 +20,18 @@ impl Lab {
     pub fn save(&mut self, to: &Path) -> Result<()> {
         let names: Vec<String> = self.hosts().iter().map(|h| h.name.clone()).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        let plain = self.state.filesystems.is_empty() && self.state.saved.is_none();
-        if !plain || self.hosts().iter().any(|h| h.kind == Kind::Vm) {
+        let is_saveable = self.state.filesystems.is_empty() && self.state.saved.is_none();
+        if !is_saveable || self.hosts().iter().any(|h| h.kind == Kind::Vm) {
             return Err(Error::NotToBeSaved(self.name().to_owned()));
         }
         self.kill_all(&names)?;
-        let held = self.refresh()?;
+        let lock = self.refresh()?;
         create_dir(to, 0o700)?;
         copy_logins(&self.dir, to)?;
         for host in &self.state.hosts {
-            let (own, kept) = (Disk::of(&self.dir, host.index), Disk::of(to, host.index));
-            create_dir(kept.upper.parent().unwrap_or(to), 0o755)?;
-            fs::rename(&own.upper, &kept.upper).doing("cannot save the disk", &own.upper)?;
+            let (own, snapshot) = (Disk::of(&self.dir, host.index), Disk::of(to, host.index));
+            create_dir(snapshot.upper.parent().unwrap_or(to), 0o755)?;
+            fs::rename(&own.upper, &snapshot.upper).doing("cannot save the disk", &own.upper)?;
             fs::remove_dir_all(&own.work).doing("cannot remove", &own.work)?;
             own.create()?;
         }
@@ -39,7 +39,7 @@ impl Lab {
         self.state.write(to)?;
         self.state.saved = Some(to.to_owned());
         self.state.save(&self.site)?;
-        drop(held);
+        drop(lock);
         self.start_all(&names)
     }
 }
@@ -54,8 +54,8 @@ pub(crate) fn prepare_from_saved(lab_dir: &Path, state: &State, saved: &Path) ->
 /// the snapshot would have to copy.
 fn shrink(saved: &Path) -> Result<()> {
     let path = saved.to_string_lossy();
-    let large = [&*path, "-type", "f", "-size", "+4M", "-exec", "fallocate", "--dig-holes", "{}", ";"];
-    run("shrinking the saved disks", "find", &large, &[]).map(drop)
+    let args = [&*path, "-type", "f", "-size", "+4M", "-exec", "fallocate", "--dig-holes", "{}", ";"];
+    run("shrinking the saved disks", "find", &args, &[]).map(drop)
 }
 
 /// Copies the key and the password that the hosts accept.

@@ -1,4 +1,4 @@
-//! Where labs and their shared roots live on this machine.
+//! The directories of labs and of their shared root filesystems on this machine.
 
 use std::fs::{self, File};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
@@ -8,7 +8,7 @@ use crate::Result;
 use crate::error::IoContext;
 
 pub(crate) const STATE_FILE: &str = "lab.json";
-/// No lab can have this name.
+/// Not a valid lab name, so it cannot collide with a lab's directory.
 const SAVED: &str = ".saved";
 const MACHINE_LOCK: &str = "/run/quorate-lab.lock";
 
@@ -17,13 +17,12 @@ const MACHINE_LOCK: &str = "/run/quorate-lab.lock";
 pub struct Site {
     /// One directory per lab: state, keys, disks, console logs.
     pub state: PathBuf,
-    /// The roots that labs are built on; worth keeping between runs.
+    /// The cached root filesystems, which are worth keeping between runs.
     pub cache: PathBuf,
 }
 
 impl Site {
-    /// `/var/lib/quorate-lab` and `/var/cache/quorate-lab`, unless `QUORATE_LAB_STATE` or `QUORATE_LAB_CACHE` say
-    /// otherwise.
+    /// `QUORATE_LAB_STATE` and `QUORATE_LAB_CACHE` override the default directories.
     pub fn from_env() -> Self {
         let path = |variable: &str, default: &str| {
             std::env::var_os(variable).map_or_else(|| PathBuf::from(default), PathBuf::from)
@@ -44,7 +43,6 @@ impl Site {
         Ok([file, lock_dir(&self.state)?])
     }
 
-    /// The directory of one lab.
     pub fn lab_dir(&self, name: &str) -> PathBuf {
         self.state.join(name)
     }
@@ -85,10 +83,10 @@ pub(crate) fn lock_dir(path: &Path) -> Result<File> {
     loop {
         let file = File::open(path).doing("cannot open", path)?;
         file.lock().doing("cannot lock", path)?;
-        let held = file.metadata().doing("cannot inspect", path)?;
+        let locked = file.metadata().doing("cannot inspect", path)?;
         // Another process may have removed and recreated the directory during the wait.
         match fs::metadata(path) {
-            Ok(now) if (now.dev(), now.ino()) != (held.dev(), held.ino()) => {}
+            Ok(current) if (current.dev(), current.ino()) != (locked.dev(), locked.ino()) => {}
             other => return other.map(|_| file).doing("cannot inspect", path),
         }
     }

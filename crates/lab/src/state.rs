@@ -47,7 +47,7 @@ impl Default for Size {
     }
 }
 
-/// What the emulated hosts of a lab have in common.
+/// The settings that all emulated hosts of a lab share.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Emulation {
     pub architecture: Architecture,
@@ -55,13 +55,12 @@ pub struct Emulation {
     pub selinux: bool,
 }
 
-/// One host of a lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HostState {
     pub name: String,
     pub address: Ipv4Addr,
-    /// Its addresses on the additional networks, by their numbers.
+    /// Its addresses on the additional networks, by network number.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub links: BTreeMap<usize, Ipv4Addr>,
     /// Counted from 1, in the order in which the hosts were given.
@@ -90,15 +89,15 @@ pub enum Cut {
     Host(String),
     /// No host of one side reaches a host of the other. [`OPERATOR`](crate::OPERATOR) may be on a side.
     Between(Vec<String>, Vec<String>),
-    /// One link of a host, or of the [`OPERATOR`](crate::OPERATOR), passes no packets. `network` is its number; an `unplugged` container
-    /// also loses the carrier until it is restarted.
+    /// One link of a host, or of the [`OPERATOR`](crate::OPERATOR), drops all packets. `network` is the network's
+    /// number. An `unplugged` container also loses the carrier until it is restarted.
     Link { host: String, network: usize, unplugged: bool },
     /// The host's network is degraded. Only flapping also affects the operator's machine.
     Impaired { host: String, impairment: Impairment },
 }
 
 impl Cut {
-    /// The names it mentions.
+    /// The affected hosts, which may include the operator.
     pub fn names(&self) -> impl Iterator<Item = &String> {
         let (a, b): (&[String], &[String]) = match self {
             Self::Host(h) | Self::Link { host: h, .. } | Self::Impaired { host: h, .. } => {
@@ -110,7 +109,6 @@ impl Cut {
     }
 }
 
-/// One lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct State {
@@ -176,7 +174,6 @@ impl State {
         atomic_file::write_unsynced(&path, &bytes, atomic_file::DEFAULT_MODE).doing("cannot write", &path)
     }
 
-    /// The host called `name`.
     pub fn host(&self, name: &str) -> Result<&HostState> {
         self.hosts.iter().find(|h| h.name == name).ok_or_else(|| self.no_such_host(name))
     }
@@ -195,7 +192,7 @@ impl State {
 /// The lock that every change to a lab requires.
 pub(crate) fn lock_lab(site: &Site, name: &str) -> Result<File> {
     let dir = site.lab_dir(name);
-    // It fails when the lab is taken down while we wait.
+    // Locking fails if the lab is removed during the wait.
     lock_dir(&dir).map_err(|e| if dir.exists() { e } else { no_such_lab(site, name) })
 }
 
@@ -205,14 +202,14 @@ fn no_such_lab(site: &Site, name: &str) -> Error {
     Error::NoSuchLab { name: name.to_owned(), known }
 }
 
-/// The subnets of all labs here, each with the lab that has it.
+/// The subnets of this site's labs, each with a description for error messages.
 pub(crate) fn lab_subnets(site: &Site) -> Vec<(Ipv4Net, String)> {
     let labs = site.lab_names().into_iter().filter_map(|n| State::load(site, &n).ok());
-    let of_lab = |state: State| {
+    let subnets_of = |state: State| {
         let subnets = std::iter::once(state.subnet).chain(state.networks.into_iter().map(|network| network.subnet));
         subnets.map(move |subnet| (subnet, format!("{subnet} of lab {}", state.name)))
     };
-    labs.flat_map(of_lab).collect()
+    labs.flat_map(subnets_of).collect()
 }
 
 /// The root filesystems that this site's labs use.

@@ -1,4 +1,4 @@
-//! Which root filesystem the containers and the emulated hosts of a lab get.
+//! Selects the root filesystems of a lab's containers and emulated hosts.
 
 use std::path::{Path, PathBuf};
 
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn containers_and_emulated_hosts_get_their_own_systems() {
+    fn profile_and_architecture_select_the_container_and_vm_systems() {
         let summary = |system: System| (system.profile, system.bare, system.architecture);
         let cases = [
             (Debian, X86_64, (Debian, false), (Debian, false)),
@@ -127,9 +127,9 @@ mod tests {
             (options(Selinux, Some(Aarch64)), "--vm-arch"),
             (Options { release: Release::Trixie, ..options(Ubuntu, None) }, "--release"),
         ];
-        for (options, named) in cases {
+        for (options, expected) in cases {
             let error = options.check_systems().unwrap_err().to_string();
-            assert!(error.contains(named), "{error}");
+            assert!(error.contains(expected), "{error}");
         }
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! A killed or paused host cannot recover by itself, so a supervisor process is started before such a fault. It has its
 //! own session and runs in the lab's cgroup, so it outlives the operator's process and ends with the lab. After a
-//! delay, it executes its undo order, unless that was cancelled. The order is a file in the lab's directory. The
-//! supervisor locks it while it is alive, so no PID is needed.
+//! delay, it executes its undo job, unless that was cancelled. The job is a file in the lab's directory. The supervisor
+//! locks it while it is alive, so no PID is needed.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{ErrorKind, Write};
@@ -37,27 +37,27 @@ struct Order {
     after_ms: u64,
 }
 
-/// The supervisor's command. It must call [`supervise`] with the site from the environment; the lab and the order are
-/// in [`ORDER`].
+/// The supervisor's command. It must call [`supervise`] with the site from the environment. The lab and the job are in
+/// [`UNDO_JOB_ENV`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Supervisor {
     pub program: PathBuf,
     pub args: Vec<String>,
 }
 
-/// The environment variable with a supervisor's lab and order: `LAB/ORDER`.
+/// The environment variable with a supervisor's lab and job ID: `LAB/ID`.
 pub const ORDER: &str = "QUORATE_LAB_UNDO";
 
-/// The timeout for a supervisor to lock its order.
+/// The timeout for a supervisor to lock its job file.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
-/// The number of attempts, one per second. After the last, the order and the log are kept for inspection.
+/// The number of attempts, one per second. After the last, the job file and the log are kept for inspection.
 const MAX_ATTEMPTS: usize = 60;
 
 /// Joins the cgroup in the first argument, and forks the command into a new session. The shell then exits.
 const LAUNCH: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec setsid --fork "$@""#;
 
-/// The handle of a waiting supervisor. Dropping it does not cancel the order, and neither does the death of this
+/// The handle of a waiting supervisor. Dropping it does not cancel the job, and neither does the death of this
 /// process.
 #[derive(Debug)]
 #[must_use = "the fault is undone when the time has come, unless the order is taken back"]
@@ -67,7 +67,7 @@ pub struct Armed {
 }
 
 impl Armed {
-    /// Cancels the order after the caller has reverted the fault. Waits for the supervisor to exit, so that an undo in
+    /// Cancels the job after the caller has reverted the fault. Waits for the supervisor to exit, so that an undo in
     /// progress completes first.
     pub fn disarm(self) -> Result<()> {
         remove(&self.path)?;
@@ -87,15 +87,15 @@ impl Supervisor {
 
 impl Lab {
     /// Starts a supervisor that reverts a fault after this delay, and waits until it is ready. Call it before injecting
-    /// the fault. Binaries other than `quorate` must use [`Lab::arm_undo_by`].
-    pub fn arm_undo(&self, after: Duration, what: Undo) -> Result<Armed> {
-        self.arm_undo_by(&Supervisor::current_binary(self.name())?, after, what)
+    /// the fault. Binaries other than `quorate` must use [`Lab::arm_undo_with`].
+    pub fn arm_undo(&self, after: Duration, action: Undo) -> Result<Armed> {
+        self.arm_undo_by(&Supervisor::current_binary(self.name())?, after, action)
     }
 
     /// Like [`Lab::arm_undo`], with a custom supervisor command.
     ///
     /// # Errors
-    /// If the supervisor does not start. The order is then removed.
+    /// If the supervisor does not start. The job is then removed.
     pub fn arm_undo_by(&self, supervisor: &Supervisor, after: Duration, what: Undo) -> Result<Armed> {
         match &what {
             Undo::Start(hosts) | Undo::Resume(hosts) => hosts.iter().try_for_each(|h| self.host(h).map(drop))?,
@@ -142,7 +142,7 @@ impl Lab {
         Err(Error::NotArmed { lab: self.name().to_owned(), output })
     }
 
-    /// The IDs of the orders that were neither cancelled nor executed, for residue checks.
+    /// The IDs of the jobs that were neither cancelled nor executed, for residue checks.
     pub fn undo_orders(&self) -> Vec<String> {
         let entries = fs::read_dir(&self.dir).into_iter().flatten().flatten();
         let ids = entries
@@ -152,7 +152,7 @@ impl Lab {
         ids
     }
 
-    /// Cancels the scheduled ends of impairments. After a manual heal, they would cut the next such fault short.
+    /// Cancels the scheduled heals of impairments. After a manual heal, they would end the next impairment early.
     pub fn cancel_heals(&self) -> Result<()> {
         for path in self.undo_orders().iter().map(|id| path_of(&self.dir, id)) {
             let Ok(order) = File::open(&path) else { continue };
@@ -163,12 +163,12 @@ impl Lab {
         Ok(())
     }
 
-    fn undo(&mut self, what: &Undo) -> Result<()> {
-        let hosts: Vec<&str> = match what {
+    fn undo(&mut self, action: &Undo) -> Result<()> {
+        let hosts: Vec<&str> = match action {
             Undo::Start(hosts) | Undo::Resume(hosts) => hosts.iter().map(String::as_str).collect(),
             Undo::Heal(_) => vec![],
         };
-        match what {
+        match action {
             Undo::Start(_) => self.start_all(&hosts),
             Undo::Resume(_) => self.resume_all(&hosts),
             Undo::Heal(cut) => self.heal_cut(cut),
@@ -176,33 +176,33 @@ impl Lab {
     }
 }
 
-/// The supervisor's entry point: waits until the order in [`ORDER`] is due, and executes it.
+/// The supervisor's entry point: waits until the job in [`UNDO_JOB_ENV`] is due, and executes it.
 ///
 /// # Errors
-/// If the order does not exist, or all attempts fail.
+/// If the job does not exist, or all attempts fail.
 pub fn supervise(site: &Site) -> Result<()> {
-    let named = std::env::var(ORDER).unwrap_or_default();
-    let (lab, id) = named.split_once('/').unwrap_or((&named, ""));
+    let lab_and_id = std::env::var(ORDER).unwrap_or_default();
+    let (lab, id) = lab_and_id.split_once('/').unwrap_or((&lab_and_id, ""));
     let path = path_of(&site.lab_dir(lab), id);
     let file = File::open(&path).doing("cannot open the fault's undo record", &path)?;
     file.lock().doing("cannot lock", &path)?;
     let start = Instant::now();
-    let order: Order = serde_json::from_reader(&file).map_err(std::io::Error::from).doing("cannot read", &path)?;
-    while start.elapsed() < Duration::from_millis(order.after_ms) {
+    let job: Order = serde_json::from_reader(&file).map_err(std::io::Error::from).doing("cannot read", &path)?;
+    while start.elapsed() < Duration::from_millis(job.after_ms) {
         if !path.exists() {
             return Ok(());
         }
         thread::sleep(POLL_INTERVAL);
     }
-    let mut left = MAX_ATTEMPTS;
+    let mut attempts_left = MAX_ATTEMPTS;
     while path.exists() {
-        left -= 1;
-        match Lab::open(site, lab).and_then(|mut lab| lab.undo(&order.what)) {
+        attempts_left -= 1;
+        match Lab::open(site, lab).and_then(|mut lab| lab.undo(&job.what)) {
             Ok(()) => {
                 remove(&log_of(&path))?;
                 return remove(&path);
             }
-            Err(error) if left == 0 => return Err(error),
+            Err(error) if attempts_left == 0 => return Err(error),
             Err(error) => {
                 let _ = writeln!(std::io::stderr(), "{error}");
             }
@@ -216,12 +216,12 @@ fn path_of(lab_dir: &Path, id: &str) -> PathBuf {
     lab_dir.join(format!("undo-{id}.json"))
 }
 
-fn log_of(order: &Path) -> PathBuf {
-    order.with_extension("log")
+fn log_of(job: &Path) -> PathBuf {
+    job.with_extension("log")
 }
 
-fn write(path: &Path, order: &Order) -> Result<()> {
-    let bytes = serde_json::to_vec(order).map_err(std::io::Error::from).doing("cannot write", path)?;
+fn write(path: &Path, job: &Order) -> Result<()> {
+    let bytes = serde_json::to_vec(job).map_err(std::io::Error::from).doing("cannot write", path)?;
     let file = File::create_new(path);
     file.and_then(|mut f| f.write_all(&bytes)).doing("cannot write", path)
 }

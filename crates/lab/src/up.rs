@@ -21,7 +21,7 @@ impl Lab {
             Some(system) => Some((system.root(&options.site)?, system.kernel(&options.site)?)),
             None => None,
         };
-        let (lab, held) = Self::reserve(&options, root)?;
+        let (lab, lock) = Self::reserve(&options, root)?;
         if let Some(saved) = &lab.state.saved {
             saved::prepare_from_saved(&lab.dir, &lab.state, saved)?;
         } else {
@@ -37,21 +37,21 @@ impl Lab {
         }
         lab.state.hosts.iter().try_for_each(|host| lab.switch_on(host))?;
         ready::wait(&lab.names, &lab.dir, &lab.state.cuts, &lab.state.hosts, options.deadline)?;
-        drop(held);
+        drop(lock);
         Ok(lab)
     }
 
     /// Reserves the name, the subnet and the bridge. The state is written before the bridge is created.
     fn reserve(options: &Options, root: std::path::PathBuf) -> Result<(Self, std::fs::File)> {
         let site = &options.site;
-        let _choosing = site.lock()?;
+        let _site_lock = site.lock()?;
         let dir = site.lab_dir(&options.name);
         if dir.exists() {
             return Err(Error::Exists(options.name.clone()));
         }
         let mut used = subnets::used_subnets();
         used.extend(lab_subnets(site));
-        let mut before = None;
+        let mut saved_state = None;
         let (subnet, hosts, reserved) = match &options.hosts {
             Hosts::Count(count, requested) => {
                 let subnet = subnets::choose(*requested, &used)?;
@@ -61,7 +61,7 @@ impl Lab {
                 (subnets::choose(Some(*subnet), &used)?, hosts.clone(), reserved.clone())
             }
             Hosts::Saved(dir) => {
-                let state = before.insert(State::read(dir, &options.name)?);
+                let state = saved_state.insert(State::read(dir, &options.name)?);
                 let host = |h: &HostState| HostSpec { name: h.name.clone(), address: h.address };
                 let hosts = state.hosts.iter().map(host).collect();
                 (subnets::choose(Some(state.subnet), &used)?, hosts, Vec::new())
@@ -73,7 +73,7 @@ impl Lab {
             let known = hosts.iter().map(|h| h.name.as_str()).collect::<Vec<_>>().join(", ");
             return Err(Error::NoSuchHost { lab: options.name.clone(), host: unknown.clone(), known });
         }
-        let operator = match &before {
+        let operator = match &saved_state {
             Some(state) => state.operator,
             None => operator_address(subnet, &hosts, &reserved)?,
         };
@@ -88,15 +88,15 @@ impl Lab {
         });
         let mut hosts: Vec<_> = hosts.collect();
         used.push((subnet, format!("{subnet} of the lab's first network")));
-        let specs = before.as_ref().map_or_else(|| options.networks.clone(), links::of_saved);
+        let specs = saved_state.as_ref().map_or_else(|| options.networks.clone(), links::of_saved);
         let networks = links::allocate(&specs, &mut hosts, used)?;
         let names = Names::new(&site.state, &options.name);
         let state = State {
             name: options.name.clone(),
             subnet,
             operator,
-            layer: before.as_ref().map_or(&options.layer, |state| &state.layer).clone(),
-            root: before.map_or(root, |state| state.root),
+            layer: saved_state.as_ref().map_or(&options.layer, |state| &state.layer).clone(),
+            root: saved_state.map_or(root, |state| state.root),
             emulation: Emulation {
                 architecture: options.vm_architecture,
                 selinux: options.profile == Profile::Selinux,
@@ -118,7 +118,7 @@ impl Lab {
             nested: options.nested.then(|| crate::nested::controllers(&names.bridge())).transpose()?,
         };
         create_dir(&dir, 0o700)?;
-        let held = lock_lab(site, &options.name)?;
+        let lock = lock_lab(site, &options.name)?;
         state.save(site)?;
         // An earlier lab of this name may have crashed and had its directory removed manually.
         network::remove(&names)?;
@@ -127,6 +127,6 @@ impl Lab {
         for (additional, number) in state.networks.iter().zip(1..) {
             network::create_bridge(&names, number, additional.subnet, additional.operator, &dir)?;
         }
-        Ok((Self { site: site.clone(), dir, names, state }, held))
+        Ok((Self { site: site.clone(), dir, names, state }, lock))
     }
 }

@@ -83,7 +83,7 @@ impl Files {
     }
 }
 
-/// Builds the host's disk image. Its own files must have been written.
+/// Builds the host's disk image. The per-host files must already be written.
 pub fn prepare(lab_dir: &Path, host: &HostState, root: &Path, kernel: &Kernel) -> Result<()> {
     let (disk, files) = (Disk::of(lab_dir, host.index), Files::of(lab_dir, host));
     fs::copy(&kernel.image, &files.kernel).doing("cannot write", &files.kernel)?;
@@ -123,13 +123,13 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     command.args(["-append", &format!("{KERNEL_CMDLINE} console={console}{security}")]);
     command.args(["-chardev", &format!("file,id=console,append=on,path={}", option(&disk.console))]);
     command.args(["-serial", "chardev:console"]);
-    // The guest sees a disk with a cache that it must flush; a flush is an fsync of this machine.
+    // The guest sees a disk with a cache that it must flush; a flush becomes an fsync on this machine.
     let drive = format!("if=none,id=disk,format=raw,cache=writeback,file={}", option(&files.disk));
     command.args(["-drive", &drive, "-device", "nvme,serial=disk,drive=disk"]);
     for number in host.networks() {
-        let cable = format!("tap,id=cable{number},script=no,downscript=no,ifname={}", names.cable(host.index, number));
-        let card = format!("virtio-net-pci,netdev=cable{number},mac={}", names.mac(host.index, number));
-        command.args(["-netdev", &cable, "-device", &card]);
+        let netdev = format!("tap,id=cable{number},script=no,downscript=no,ifname={}", names.cable(host.index, number));
+        let nic = format!("virtio-net-pci,netdev=cable{number},mac={}", names.mac(host.index, number));
+        command.args(["-netdev", &netdev, "-device", &nic]);
     }
     command.current_dir("/").stdin(Stdio::null()).stdout(log).stderr(errors);
     let mut child = command.spawn().map_err(|e| Error::Command {
@@ -151,7 +151,7 @@ fn option(path: &Path) -> String {
 /// The command that runs `argv` in the host as root. It uses SSH, because the network is the only access.
 pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostState, argv: &[&str]) -> Result<Command> {
     let cgroup = Cgroup::of_lab(&names.bridge())?.host(host.index);
-    let why = if cgroup.frozen() {
+    let obstacle = if cgroup.frozen() {
         Some(("paused", "resume it first"))
     } else if !cgroup.populated() {
         Some(("dead", "start it first"))
@@ -160,8 +160,8 @@ pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostSta
     } else {
         None
     };
-    if let Some((is, hint)) = why {
-        return Err(Error::WrongState { lab: state.name.clone(), host: host.name.clone(), state: is, hint });
+    if let Some((state_name, hint)) = obstacle {
+        return Err(Error::WrongState { lab: state.name.clone(), host: host.name.clone(), state: state_name, hint });
     }
     let mut command = program("sh");
     command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.create_exec_group()?);
@@ -182,10 +182,10 @@ pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostSta
 
 /// A command line for the host's shell, in the environment that a command in a container gets.
 fn remote_command_line(argv: &[&str]) -> String {
-    let clean = "env -i --chdir=/ PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
+    let clean_env = "env -i --chdir=/ PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
                  HOME=/root USER=root LOGNAME=root LANG=C.UTF-8";
-    let words = argv.iter().map(|word| format!(" {}", wire::shell::quote_always(word)));
-    std::iter::once(clean.to_owned()).chain(words).collect()
+    let args = argv.iter().map(|arg| format!(" {}", wire::shell::quote_always(arg)));
+    std::iter::once(clean_env.to_owned()).chain(args).collect()
 }
 
 #[cfg(test)]

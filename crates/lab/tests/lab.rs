@@ -2,7 +2,7 @@
 //!
 //! These tests use their own site, so that `down --all` removes no other labs.
 
-#![allow(clippy::unwrap_used, clippy::disallowed_methods)] // A test that looks at the machine with its own programs.
+#![allow(clippy::unwrap_used, clippy::disallowed_methods)] // The tests inspect the machine with system tools.
 
 use std::fs;
 use std::io::Read;
@@ -16,9 +16,9 @@ use lab::names::Names;
 use lab::{Cut, Error, Health, Hosts, Lab, LabGuard, OPERATOR, Options, Site};
 use retry::Retry;
 
-/// A site whose roots are the machine's and whose labs are this test's alone.
+/// A site with a private state directory and the machine's shared cache.
 fn site() -> (tempfile::TempDir, Site) {
-    // Not in /tmp, which may be a file system in memory that cannot carry an overlay.
+    // Not in /tmp, which may be a tmpfs, which cannot hold an overlay.
     let dir = tempfile::Builder::new().prefix("quorate-lab-test").tempdir_in("/var/lib").unwrap();
     let site = Site { state: dir.path().to_owned(), ..Site::from_env() };
     (dir, site)
@@ -46,17 +46,16 @@ fn reaches(lab: &Lab, from: &str, to: &str) -> bool {
     (0..3).any(|_| ping(lab, from, to))
 }
 
-/// The same for SSH.
 fn greets(lab: &Lab, host: &str) -> bool {
     (0..3).any(|_| banner(lab, host))
 }
 
-/// A lock that serializes the tests around `down_all`, which also removes other tests' leftovers. One test must find
-/// its own.
+/// Serializes the tests that `down_all` affects. It also removes other tests' leftovers, and one test must find its
+/// own.
 fn sweeping() -> fs::File {
-    let program = fs::File::open(std::env::current_exe().unwrap()).unwrap();
-    program.lock().unwrap();
-    program
+    let binary = fs::File::open(std::env::current_exe().unwrap()).unwrap();
+    binary.lock().unwrap();
+    binary
 }
 
 fn health(lab: &Lab) -> Vec<Health> {
@@ -71,19 +70,19 @@ fn traces(names: &Names, site: &Site) -> Vec<String> {
     let bridge = names.bridge();
     let state = site.state.to_str().unwrap();
     let mut found = Vec::new();
-    let mut look = |what: &str, text: &str| {
+    let mut search = |kind: &str, text: &str| {
         let lines = text.lines().filter(|l| l.contains(&bridge) || l.contains(state));
-        found.extend(lines.map(|l| format!("{what}: {l}")));
+        found.extend(lines.map(|l| format!("{kind}: {l}")));
     };
-    look("link", &output("ip", &["-o", "link"]));
-    look("nft", &output("nft", &["list", "tables"]));
-    look("mount", &fs::read_to_string("/proc/mounts").unwrap());
-    look("cgroup", &output("find", &["/sys/fs/cgroup", "-type", "d", "-name", "qlab*"]));
+    search("link", &output("ip", &["-o", "link"]));
+    search("nft", &output("nft", &["list", "tables"]));
+    search("mount", &fs::read_to_string("/proc/mounts").unwrap());
+    search("cgroup", &output("find", &["/sys/fs/cgroup", "-type", "d", "-name", "qlab*"]));
     // A zombie counts as exited.
     let processes = output("ps", &["-eo", "stat,pid,args,cgroup"]);
-    look("process", &processes.lines().filter(|l| !l.starts_with('Z')).collect::<Vec<_>>().join("\n"));
-    look("file", &output("find", &[state, "-mindepth", "1"]));
-    look("nspawn", &output("find", &["/run/systemd/nspawn"]));
+    search("process", &processes.lines().filter(|l| !l.starts_with('Z')).collect::<Vec<_>>().join("\n"));
+    search("file", &output("find", &[state, "-mindepth", "1"]));
+    search("nspawn", &output("find", &["/run/systemd/nspawn"]));
     found
 }
 
@@ -116,7 +115,7 @@ fn a_lab_supports_commands_faults_and_removal() {
     assert_eq!(lab.exec("node1", &["sh", "-c", "echo $HOME; pwd"]).unwrap().stdout, "/root\n/\n");
     assert!(matches!(lab.exec("node9", &["true"]), Err(Error::NoSuchHost { .. })));
 
-    // Logins: the key for root; for ops the password, which sudo takes too.
+    // Root logs in with the key. sudo accepts the password of `ops`.
     let key = lab.key_file();
     let target = format!("root@{}", lab.hosts()[0].address);
     let ssh = Command::new("ssh")
@@ -135,7 +134,7 @@ fn a_lab_supports_commands_faults_and_removal() {
     assert!(written.unwrap().ok());
     let mut open = TcpStream::connect((lab.hosts()[1].address, 22)).unwrap();
     open.set_read_timeout(Some(Duration::from_secs(30))).unwrap();
-    assert!(open.read(&mut [0; 256]).unwrap() > 0, "its greeting");
+    assert!(open.read(&mut [0; 256]).unwrap() > 0, "no SSH banner");
     open.set_read_timeout(Some(Duration::from_millis(300))).unwrap();
     lab.kill("node2").unwrap();
     let silence = open.read(&mut [0; 1]);
@@ -152,7 +151,7 @@ fn a_lab_supports_commands_faults_and_removal() {
     let stopped = "(until grep -q '^State:.T' /proc/$$/status; do sleep 0.1; done; kill -CONT $$) & kill -STOP $$";
     assert!(lab.exec("node2", &["sh", "-c", stopped]).unwrap().ok());
 
-    // A reboot from inside is a reboot.
+    // A host can reboot itself.
     let boot = |lab: &Lab| lab.exec("node2", &["cat", "/proc/1/stat"]).map(|o| o.stdout).unwrap_or_default();
     let before = lab.status().unwrap()[1].pid;
     lab.exec("node2", &["systemctl", "reboot"]).unwrap();
@@ -177,7 +176,7 @@ fn a_lab_supports_commands_faults_and_removal() {
     let ticks = "rm -f /run/tick; until test -f /run/tick; do sleep 0.05; done";
     assert!(lab.exec("node3", &["timeout", "10", "sh", "-c", ticks]).unwrap().ok());
 
-    // Cuts: one link, a group against a group, from the operator, from everybody; they outlive a restart.
+    // Partitions between two hosts, between groups, from the operator, and from all peers. They survive a restart.
     let one = |name: &str| vec![name.to_owned()];
     lab.cut(Cut::Between(one("node1"), one("node2"))).unwrap();
     assert!(!ping(&lab, "node1", "node2") && !ping(&lab, "node2", "node1"));
@@ -202,7 +201,7 @@ fn a_lab_supports_commands_faults_and_removal() {
     assert!(greets(&lab, "node1"));
     assert!(matches!(lab.cut(Cut::Host("nobody".into())), Err(Error::NoSuchHost { .. })));
 
-    // Nothing is left of it, even with a paused host, a cut and a command still running.
+    // Removal leaves nothing behind, even with a paused host, a cut and a command still running.
     lab.cut(Cut::Host("node2".into())).unwrap();
     lab.exec("node1", &["sh", "-c", "sleep 1000 >/dev/null 2>&1 &"]).unwrap();
     lab.pause("node3").unwrap();
@@ -211,11 +210,11 @@ fn a_lab_supports_commands_faults_and_removal() {
     assert_eq!(traces(&names, &site), [] as [String; 0]);
 }
 
-/// In its own network namespace, and only with route lookups, so that a failure sends nothing anywhere.
+/// Runs in its own network namespace and only looks up routes, so that a failure sends no packets.
 #[test]
 fn traffic_stays_on_the_machine_after_the_lab_is_removed() {
-    // A sweep in the machine's namespace would take this lab for a leftover, because it cannot see its bridge.
-    let _sweeping = sweeping();
+    // `down_all` in the machine's namespace would treat this lab as a leftover, because it cannot see its bridge.
+    let _lock = sweeping();
     let (_dir, site) = site();
     // Building the hosts' root needs the machine's network.
     drop(LabGuard::up(options(&site, "confined", 1)).unwrap());
@@ -232,7 +231,7 @@ fn traffic_stays_on_the_machine_after_the_lab_is_removed() {
 #[ignore = "a child process of another test"]
 fn checks_the_routes_of_a_lab() {
     let (_dir, site) = site();
-    let leaves = |packet: &str| {
+    let uses_uplink = |packet: &str| {
         let route = Command::new("ip").args(["route", "get"]).args(packet.split(' ')).output().unwrap();
         String::from_utf8_lossy(&route.stdout).contains("uplink")
     };
@@ -241,26 +240,26 @@ fn checks_the_routes_of_a_lab() {
         let hosts = Hosts::Count(1, subnet.parse().ok());
         let lab = LabGuard::up(Options { hosts, ..options(&site, "confined", 1) }).unwrap();
         let host = lab.hosts()[0].address.to_string();
-        assert!(greets(&lab, "node1") && !leaves(&format!("203.0.113.1 from {host} iif {bridge}")));
+        assert!(greets(&lab, "node1") && !uses_uplink(&format!("203.0.113.1 from {host} iif {bridge}")));
         drop(lab);
-        assert_eq!(leaves(&host), !is_blocked, "{subnet}");
+        assert_eq!(uses_uplink(&host), !is_blocked, "{subnet}");
     }
     lab::blocked_subnets().unwrap().into_iter().try_for_each(lab::unblock).unwrap();
-    assert!(leaves("10.88.0.11"));
+    assert!(uses_uplink("10.88.0.11"));
 }
 
 #[test]
 fn concurrent_labs_are_independent() {
-    // In directories of their own: what they share is the machine.
-    let ((_dir, site), (_other_dir, elsewhere)) = (site(), site());
+    // Two sites, which share only the machine.
+    let ((_dir, site), (_other_dir, other_site)) = (site(), site());
     let (first, second) = thread::scope(|s| {
         let first = s.spawn(|| LabGuard::up(options(&site, "first", 2)).unwrap());
-        let second = s.spawn(|| LabGuard::up(options(&elsewhere, "second", 2)).unwrap());
+        let second = s.spawn(|| LabGuard::up(options(&other_site, "second", 2)).unwrap());
         (first.join().unwrap(), second.join().unwrap())
     });
     assert_ne!(first.subnet(), second.subnet());
     assert!(banner(&first, "node1") && banner(&second, "node1"));
-    // The machine is no router between them.
+    // The machine does not route between the labs.
     let other = second.host("node1").unwrap().address.to_string();
     if fs::read_to_string("/proc/sys/net/ipv4/ip_forward").unwrap().trim() == "0" {
         assert!(!first.exec("node1", &["ping", "-c1", "-W1", &other]).unwrap().ok());
@@ -271,8 +270,8 @@ fn concurrent_labs_are_independent() {
     assert!(!site.lab_dir("third").exists());
     drop(first);
     assert!(banner(&second, "node2"));
-    assert!(lab::down(&elsewhere, "second").unwrap());
-    assert!(!lab::down(&elsewhere, "second").unwrap());
+    assert!(lab::down(&other_site, "second").unwrap());
+    assert!(!lab::down(&other_site, "second").unwrap());
 }
 
 #[test]
@@ -286,29 +285,29 @@ fn a_lab_starts_from_saved_disks() {
     for file in ["given", "changed"] {
         fs::write(layer.path().join(file), "of the layer\n").unwrap();
     }
-    let of_first = Options { hosts, layer: Some(layer.path().to_owned()), ..options(&site, "first", 2) };
-    let mut first = LabGuard::up(of_first).unwrap();
+    let first_options = Options { hosts, layer: Some(layer.path().to_owned()), ..options(&site, "first", 2) };
+    let mut first = LabGuard::up(first_options).unwrap();
     sh(&first, "echo of the host > /changed; echo kept > /root/word; rm /etc/motd; mv /srv/debian /srv/moved");
-    let was = sh(&first, "cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub");
+    let identity = sh(&first, "cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub");
     first.save(&saved).unwrap();
-    let look = "cat /root/word; ls /etc/motd /srv; cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub";
-    let now = sh(&first, look);
-    assert_eq!(now, format!("kept\n/srv:\nmoved\n{was}"));
+    let inspect = "cat /root/word; ls /etc/motd /srv; cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub";
+    let saved_content = sh(&first, inspect);
+    assert_eq!(saved_content, format!("kept\n/srv:\nmoved\n{identity}"));
     assert!(matches!(first.save(&site.saved().join("two")), Err(Error::NotToBeSaved(_))));
 
-    let again = || Options { hosts: Hosts::Saved(saved.clone()), ..options(&site, "second", 0) };
-    assert!(matches!(Lab::up(again()), Err(Error::SubnetTaken { .. })), "its addresses are in use");
+    let from_saved = || Options { hosts: Hosts::Saved(saved.clone()), ..options(&site, "second", 0) };
+    assert!(matches!(Lab::up(from_saved()), Err(Error::SubnetTaken { .. })), "its addresses are in use");
     sh(&first, "echo changed > /root/word; touch /etc/motd");
     let [key, password] = [first.key_file(), first.password_file()].map(|f| fs::read(f).unwrap());
     drop(first);
     // Changes made after the snapshot do not affect it.
-    let second = LabGuard::up(again()).unwrap();
-    assert_eq!(sh(&second, look), now);
+    let second = LabGuard::up(from_saved()).unwrap();
+    assert_eq!(sh(&second, inspect), saved_content);
     assert_eq!(sh(&second, "cat /given /changed"), "of the layer\nof the host\n");
     assert_eq!(fs::read_to_string(layer.path().join("changed")).unwrap(), "of the layer\n");
     assert_eq!([second.key_file(), second.password_file()].map(|f| fs::read(f).unwrap()), [key, password]);
     assert_eq!(site.lab_names(), ["second"]);
-    let _alone = sweeping();
+    let _lock = sweeping();
     assert_eq!(lab::down_all(&site).unwrap(), ["second"]);
     assert!(!site.saved().exists());
 }
@@ -329,20 +328,23 @@ fn a_killed_volatile_host_keeps_its_files() {
 
 #[test]
 fn leftovers_of_a_killed_process_are_removed() {
-    let _alone = sweeping();
+    let _lock = sweeping();
     let (_dir, site) = site();
     // A child process creates the lab, and is killed halfway through.
-    let me = std::env::current_exe().unwrap();
-    let mut child = Command::new(me)
+    let binary = std::env::current_exe().unwrap();
+    let mut child = Command::new(binary)
         .args(["--exact", "makes_a_lab_until_killed", "--ignored"])
         .env("QUORATE_LAB_STATE", &site.state)
         .stdout(std::process::Stdio::null())
         .spawn()
         .unwrap();
     let names = Names::new(&site.state, "orphan");
-    // The second host has its cable: some of the lab exists, and some does not yet.
-    let has_cable = || Path::new("/sys/class/net").join(names.link(2)).exists();
-    assert!(Retry::new(Duration::from_secs(300), Duration::from_millis(2)).until_true(has_cable), "no lab was begun");
+    // Once the second host has its interface, the lab is partly created.
+    let has_interface = || Path::new("/sys/class/net").join(names.link(2)).exists();
+    assert!(
+        Retry::new(Duration::from_secs(300), Duration::from_millis(2)).until_true(has_interface),
+        "the lab did not start"
+    );
     child.kill().unwrap();
     child.wait().unwrap();
     assert!(!traces(&names, &site).is_empty());

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use lab::{Cut, Health, Lab, LabGuard, Options, Site, Supervisor, Undo};
 use retry::Retry;
 
-/// The undo delay: long enough to observe the faults after the operator is killed.
+/// Long enough to observe the faults after the operator is killed.
 const AFTER: Duration = Duration::from_secs(8);
 
 fn site() -> (tempfile::TempDir, Site) {
@@ -40,9 +40,9 @@ fn supervises_for_the_operator() {
 fn breaks_until_killed() {
     let mut lab = Lab::open(&Site::from_env(), "undo").unwrap();
     let cut = Cut::Between(vec!["node1".into()], vec!["node2".into()]);
-    let orders = [Undo::Start(vec!["node1".into()]), Undo::Resume(vec!["node2".into()]), Undo::Heal(cut.clone())];
-    for order in orders {
-        drop(lab.arm_undo_by(&supervisor(), AFTER, order).unwrap());
+    let actions = [Undo::Start(vec!["node1".into()]), Undo::Resume(vec!["node2".into()]), Undo::Heal(cut.clone())];
+    for action in actions {
+        drop(lab.arm_undo_by(&supervisor(), AFTER, action).unwrap());
     }
     lab.kill("node1").unwrap();
     lab.pause("node2").unwrap();
@@ -61,8 +61,8 @@ fn operator(site: &Site) -> Child {
         .unwrap()
 }
 
-fn eventually(what: &str, limit: Duration, holds: impl FnMut() -> bool) {
-    assert!(Retry::new(limit, Duration::from_millis(20)).until_true(holds), "not within {limit:?}: {what}");
+fn eventually(description: &str, limit: Duration, condition: impl FnMut() -> bool) {
+    assert!(Retry::new(limit, Duration::from_millis(20)).until_true(condition), "not within {limit:?}: {description}");
 }
 
 fn health(lab: &Lab) -> Vec<Health> {
@@ -70,7 +70,7 @@ fn health(lab: &Lab) -> Vec<Health> {
 }
 
 #[test]
-fn a_dead_operator_leaves_nothing_broken() {
+fn supervisors_revert_faults_after_the_operator_is_killed() {
     let (_dir, site) = site();
     let filesystems = vec!["/var/lib/mysql=300M".parse().unwrap(), "/var/lib/etcd=64M".parse().unwrap()];
     let mut lab = LabGuard::up(Options { site: site.clone(), filesystems, ..Options::new("undo", 3) }).unwrap();
@@ -88,33 +88,33 @@ fn a_dead_operator_leaves_nothing_broken() {
     assert_eq!(&lines[..3], ["mysql 755", "etcd 700", "ext4"], "{seen:?}");
     assert!(lines[lines.len() - 1].parse::<u32>().unwrap() < 64, "{seen:?}");
 
-    let begun = Instant::now();
-    let mut dying = operator(&site);
+    let started = Instant::now();
+    let mut operator_process = operator(&site);
     eventually("everything is broken", Duration::from_secs(30), || lab.dir().join("broken").exists());
-    let group = nix::unistd::Pid::from_raw(-i32::try_from(dying.id()).unwrap());
+    let group = nix::unistd::Pid::from_raw(-i32::try_from(operator_process.id()).unwrap());
     nix::sys::signal::kill(group, nix::sys::signal::Signal::SIGKILL).unwrap();
-    dying.wait().unwrap();
+    operator_process.wait().unwrap();
     assert_eq!(health(&lab)[..2], [Health::Dead, Health::Paused]);
     assert_eq!(lab.undo_orders().len(), 3);
     eventually("the supervisors have healed the lab", Duration::from_secs(30), || lab.undo_orders().is_empty());
-    assert!(begun.elapsed() >= AFTER, "not before its time");
+    assert!(started.elapsed() >= AFTER, "the faults were reverted too early");
     assert_eq!(health(&lab), [Health::Running; 3]);
     assert!(lab.status().unwrap().iter().all(|h| h.cut_from.is_empty()));
     assert_eq!(sh(&lab, "node1", "cat /var/lib/etcd/kept").stdout, "kept\n");
     eventually("no supervisor is left", Duration::from_secs(5), || !supervised(&lab));
 
-    // A cancelled order does nothing, and healing one cut leaves the other.
+    // A cancelled job does nothing, and healing one cut leaves the other.
     let (one, other) = (Cut::Host("node1".into()), Cut::Host("node2".into()));
     let armed = lab.arm_undo_by(&supervisor(), AFTER / 2, Undo::Heal(other.clone())).unwrap();
     lab.cut(one.clone()).unwrap();
     lab.cut(other).unwrap();
     armed.disarm().unwrap();
-    eventually("it goes when its order has been taken back", Duration::from_secs(5), || !supervised(&lab));
+    eventually("the cancelled supervisor exits", Duration::from_secs(5), || !supervised(&lab));
     lab.heal_cut(&one).unwrap();
     thread::sleep(AFTER / 2 + Duration::from_millis(200));
     assert_eq!(health(&lab), [Health::Running, Health::Cut, Health::Running]);
 
-    // Arming fails if the command does not lock the order. A waiting supervisor ends with the lab.
+    // Arming fails if the command does not lock the job file. A waiting supervisor ends with the lab.
     let wrong = Supervisor { program: "/bin/false".into(), args: vec![] };
     let refused = lab.arm_undo_by(&wrong, AFTER, Undo::Start(vec!["node1".into()])).unwrap_err();
     assert!(refused.to_string().contains("no fault was injected"), "{refused}");
@@ -128,7 +128,6 @@ fn a_dead_operator_leaves_nothing_broken() {
     assert!(status.is_empty() || status.contains("\nState:\tZ"), "{status}");
 }
 
-/// The PIDs of the lab's supervisors.
 fn supervisors(lab: &Lab) -> Vec<String> {
     let site = lab.dir().parent().unwrap();
     let bridge = lab::names::Names::new(site, lab.name()).bridge();

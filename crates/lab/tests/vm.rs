@@ -8,7 +8,7 @@ use lab::names::Names;
 use lab::{Architecture, Cut, Error, Health, Kind, Lab, LabGuard, Options, Profile, Site};
 
 fn private_site() -> (tempfile::TempDir, Site) {
-    // Not in /tmp, which may be a file system in memory that cannot carry an overlay.
+    // Not in /tmp, which may be a tmpfs, which cannot hold an overlay.
     let dir = tempfile::Builder::new().prefix("quorate-lab-test").tempdir_in("/var/lib").unwrap();
     let site = Site { state: dir.path().to_owned(), ..Site::from_env() };
     (dir, site)
@@ -20,7 +20,7 @@ fn a_killed_emulated_host_loses_unflushed_writes() {
 }
 
 #[test]
-fn an_arm_host_has_the_same_faults() {
+fn a_killed_arm_host_loses_unflushed_writes() {
     behaves_like_a_machine(Architecture::Aarch64);
 }
 
@@ -60,7 +60,7 @@ fn behaves_like_a_machine(vm_architecture: Architecture) {
     let sh = |lab: &Lab, host: &str, script: &str| lab.exec(host, &["sh", "-c", script]).unwrap();
     let health = |lab: &Lab| lab.status().unwrap()[0].health;
 
-    // A kernel of its own, one network, the same commands.
+    // The VM has its own kernel, shares the network, and runs commands like a container.
     let kernel = |host: &str| sh(&lab, host, "uname -r").stdout;
     assert_ne!(kernel("node1"), kernel("node2"));
     assert_eq!(sh(&lab, "node1", "uname -m").stdout.trim(), vm_architecture.name());
@@ -92,7 +92,7 @@ fn behaves_like_a_machine(vm_architecture: Architecture) {
     lab.resume("node1").unwrap();
     assert!(sh(&lab, "node1", "true").ok());
 
-    // The loss of power.
+    // Power loss.
     let write = "echo kept > /root/flushed; sync /root/flushed; head -c 1M /dev/urandom > /root/unflushed";
     // Disables background writeback, because this may take long on a busy machine.
     assert!(sh(&lab, "node1", "sysctl -qw vm.dirty_writeback_centisecs=0 vm.dirty_expire_centisecs=360000").ok());
@@ -109,7 +109,7 @@ fn behaves_like_a_machine(vm_architecture: Architecture) {
     assert_eq!(unflushed("node1"), "0", "the machine's memory is gone");
     assert_eq!(unflushed("node2"), "1048576", "a container's page cache is this machine's");
 
-    // Nothing is left of it.
+    // Removal leaves nothing behind.
     let link = Path::new("/sys/class/net").join(Names::new(&site.state, "emulated").link(1));
     assert!(link.exists());
     drop(lab);

@@ -56,20 +56,20 @@ impl Language {
             Self::English => ENGLISH_CATALOGUES,
             Self::Chinese => CHINESE_CATALOGUES,
         };
-        let of_components = components::messages().map(|w| match self {
+        let component_catalogues = components::messages().map(|w| match self {
             Self::English => w.english,
             Self::Chinese => w.chinese,
         });
-        own.into_iter().map(|(_, text)| text).chain(of_components).collect()
+        own.into_iter().map(|(_, text)| text).chain(component_catalogues).collect()
     }
 
     fn build_bundle(self) -> Bundle {
         let mut bundle = FluentBundle::new_concurrent(self.tag().parse().into_iter().collect());
-        // The marks that isolate arguments for right-to-left scripts would end up in terminals and copied commands.
+        // Unicode bidi isolation marks around arguments would end up in terminals and copied commands.
         bundle.set_use_isolating(false);
         for source in self.sources() {
             // A malformed message is skipped, and later shown as its identifier. A test parses all catalogues.
-            let resource = FluentResource::try_new(source.to_owned()).unwrap_or_else(|(read, _)| read);
+            let resource = FluentResource::try_new(source.to_owned()).unwrap_or_else(|(partial, _)| partial);
             bundle.add_resource_overriding(resource);
         }
         bundle
@@ -124,7 +124,7 @@ pub fn clock(ms: i64) -> String {
 /// A rewrite that is applied to every message before it is shown.
 type Revise = Arc<dyn Fn(&str) -> String + Send + Sync>;
 
-/// The texts in one language.
+/// Formats messages in one language.
 #[derive(Clone)]
 pub struct Texts {
     language: Language,
@@ -145,17 +145,18 @@ impl Texts {
         Self { language, revise: None, control: Arc::default() }
     }
 
-    /// From now on, calls the capability `control` by the names of this cluster's services.
+    /// Makes later messages refer to the capability `control` by the names of this cluster's services.
     pub fn name_services_of(&self, cluster: &model::Cluster) {
         let control = model::Capability::Control;
         // The services of a platform are parts of its control plane, unless Quorate runs them.
-        let own = |s: &&model::Service| s.capability == control && (cluster.platform.is_none() || s.run.is_some());
+        let is_control_service =
+            |s: &&model::Service| s.capability == control && (cluster.platform.is_none() || s.run.is_some());
         let mut subjects: Vec<_> =
-            cluster.services.iter().filter(own).map(|s| components::service_leaf(&s.name)).collect();
+            cluster.services.iter().filter(is_control_service).map(|s| components::service_leaf(&s.name)).collect();
         if subjects.is_empty() || cluster.platform.is_some() || cluster.kubernetes.is_some() {
             subjects.insert(0, control.id().to_owned());
         }
-        // A command works on one cluster.
+        // Only the first call has an effect, because a command works on one cluster.
         let _ = self.control.set(subjects);
     }
 
@@ -192,18 +193,18 @@ impl Texts {
         Self { revise: Some(Arc::new(revise)), ..self }
     }
 
-    /// Texts with the same revision in another language, and without the service names of a cluster.
+    /// Texts with the same rewrite in another language, and without the service names of a cluster.
     #[must_use]
     pub fn in_language(&self, language: &str) -> Self {
         Self { revise: self.revise.clone(), ..Self::choose(Some(language)) }
     }
 
-    /// Applies the revision to text that was formatted without it.
+    /// Applies the rewrite to text that was formatted without it.
     pub fn revise(&self, text: &str) -> String {
         self.revise.as_ref().map_or_else(|| text.to_owned(), |revise| revise(text))
     }
 
-    /// A command line, revised as it would be within a text.
+    /// Applies the rewrite to a command line, as if it were quoted in a message.
     pub fn command(&self, line: &str) -> String {
         if !line.starts_with("quorate ") || line.contains(['`', '\\']) {
             return line.to_owned();
@@ -221,7 +222,7 @@ impl Texts {
         self.find(id, arguments).unwrap_or_else(|| id.to_owned())
     }
 
-    /// A text without arguments.
+    /// Formats a message without arguments.
     pub fn plain(&self, id: &str) -> String {
         self.get(id, &[])
     }
@@ -243,14 +244,14 @@ impl Texts {
     /// Translates a note, including its causes.
     pub fn note(&self, note: &Note) -> String {
         // An argument may be a nested note, which is translated in place.
-        let worded = |name: &str, text| match note.inner(name) {
+        let translate = |name: &str, text| match note.inner(name) {
             Some(inner) => FluentValue::from(self.note(&inner)),
             None if name == "lines" && str::contains(text, "quorate ") => {
                 FluentValue::from(self.commands(note).join("\n"))
             }
             None => self.translate_code(name, text).map_or_else(|| value(text), FluentValue::from),
         };
-        let mut values: Values<'_> = note.args.iter().map(|(k, v)| (Cow::Owned(k.clone()), worded(k, v))).collect();
+        let mut values: Values<'_> = note.args.iter().map(|(k, v)| (Cow::Owned(k.clone()), translate(k, v))).collect();
         for (milliseconds, name) in [("at_ms", "at"), ("since_ms", "since")] {
             if let Some(at) = note.args.get(milliseconds).and_then(|ms| ms.parse().ok()) {
                 values.insert(Cow::Borrowed(name), FluentValue::from(clock(at)));
@@ -275,8 +276,8 @@ impl Texts {
     /// Translates an argument whose value is a code, or one of Quorate's own error phrases.
     fn translate_code(&self, argument: &str, code: &str) -> Option<String> {
         let list = |kind| {
-            let words = code.split(", ").map(|one| self.translate_code(kind, one).unwrap_or_else(|| one.to_owned()));
-            Some(words.collect::<Vec<_>>().join(", "))
+            let items = code.split(", ").map(|item| self.translate_code(kind, item).unwrap_or_else(|| item.to_owned()));
+            Some(items.collect::<Vec<_>>().join(", "))
         };
         let services_only = self.control.get().is_some_and(|subjects| subjects.iter().all(|id| id.contains('/')));
         let kind = match argument {
@@ -284,9 +285,13 @@ impl Texts {
             "componentList" => return list("component"),
             "leads" => return Some(code.split(", ").map(|choice| self.role(choice)).collect::<Vec<_>>().join(", ")),
             "placements" => {
-                let named = |(id, hosts)| format!("{} {hosts}", self.plain(&format!("component-{id}")));
+                let format_placement = |(id, hosts)| format!("{} {hosts}", self.plain(&format!("component-{id}")));
                 return Some(
-                    code.split("; ").filter_map(|it| it.split_once(' ')).map(named).collect::<Vec<_>>().join("; "),
+                    code.split("; ")
+                        .filter_map(|it| it.split_once(' '))
+                        .map(format_placement)
+                        .collect::<Vec<_>>()
+                        .join("; "),
                 );
             }
             "watch" => return self.find(&format!("watch-{code}"), &[]),
@@ -294,7 +299,8 @@ impl Texts {
             "component" if code.starts_with("service/") || code.starts_with("link/") => {
                 return Some(self.subject(code));
             }
-            // The operating system's own text is English. One with a prefix, such as a path, is left as it is.
+            // The operating system's error messages are in English. One with a prefix, such as a path, is not
+            // translated.
             "error" if code.ends_with(')') && !code.contains(':') => {
                 return self
                     .find(&format!("os-error-{}", code.rsplit_once("(os error ")?.1.trim_end_matches(')')), &[]);
@@ -303,8 +309,8 @@ impl Texts {
             "capability" | "component" | "error" | "verb" => argument,
             _ => return None,
         };
-        let plain = code.len() <= 40 && code.bytes().all(|b| b.is_ascii_lowercase() || b == b' ' || b == b'-');
-        plain.then(|| self.find(&format!("{kind}-{}", code.replace(' ', "-")), &[])).flatten()
+        let is_code = code.len() <= 40 && code.bytes().all(|b| b.is_ascii_lowercase() || b == b' ' || b == b'-');
+        is_code.then(|| self.find(&format!("{kind}-{}", code.replace(' ', "-")), &[])).flatten()
     }
 
     /// Translates the agent's reason code for a database server's state. An unknown code is returned unchanged.
@@ -314,9 +320,9 @@ impl Texts {
 
     /// The first clause of a note, without its consequence, remedy or parenthesized error.
     pub fn first_clause(&self, note: &Note) -> String {
-        let whole = self.note(note);
-        let end = [" (", "（", ": ", "：", "; ", "；", ". ", "。"].iter().filter_map(|mark| whole.find(mark)).min();
-        end.and_then(|end| whole.get(..end)).unwrap_or(&whole).to_owned()
+        let text = self.note(note);
+        let end = [" (", "（", ": ", "：", "; ", "；", ". ", "。"].iter().filter_map(|mark| text.find(mark)).min();
+        end.and_then(|end| text.get(..end)).unwrap_or(&text).to_owned()
     }
 
     pub fn is_english(&self) -> bool {
@@ -352,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn no_single_message_claims_that_the_command_changed_nothing() {
+    fn only_the_no_changes_message_claims_that_nothing_was_changed() {
         let claims = ["no changes were made", "nothing was changed", "nothing was done", "未做任何", "没有做任何"];
         for language in [Language::English, Language::Chinese] {
             let lines = language.sources().into_iter().flat_map(str::lines).map(str::to_lowercase);
@@ -379,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn a_service_is_called_by_its_name() {
+    fn the_control_capability_is_shown_as_its_service_names() {
         let services = "  services: [{ name: wiki, role: control, run: { unit: wiki } }]\n";
         let cluster = model::parse(&(model::preset(model::Preset::ThreeNode).to_owned() + services)).unwrap();
         for language in ["en", "zh"] {
@@ -424,7 +430,7 @@ mod tests {
     }
 
     #[test]
-    fn a_note_can_advise_another_command_than_apply() {
+    fn a_note_can_suggest_a_command_other_than_apply() {
         let note = Note::new("database-silent").with("error", "-").with(INSTEAD_OF_APPLY, "quorate node readdress");
         for language in ["en", "zh"] {
             let texts = Texts::choose(Some(language))
@@ -442,7 +448,7 @@ mod tests {
     }
 
     #[test]
-    fn arguments_are_shown_as_they_are() {
+    fn numeric_looking_arguments_are_not_reformatted() {
         let texts = Texts::choose(Some("en"));
         for value in ["0", "1", "007", "1234567", "999999999999999", "18446744073709551615", "1.10", "", "１"] {
             assert!(
@@ -452,21 +458,21 @@ mod tests {
         }
     }
 
-    /// Every code that the source names with `Note::new("…")` or in `wire::code` has a text in both languages.
+    /// Finds the codes in `Note::new` calls and in `wire::code`.
     #[test]
-    fn every_note_has_a_text() {
+    fn every_note_code_has_a_message_in_both_languages() {
         let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        let (mut open, mut missing) = (vec![root], Vec::new());
-        while let Some(directory) = open.pop() {
+        let (mut pending, mut missing) = (vec![root], Vec::new());
+        while let Some(directory) = pending.pop() {
             for entry in std::fs::read_dir(directory).unwrap().flatten() {
                 let path = entry.path();
                 if path.is_dir() && !path.ends_with("tests") && !path.ends_with("target") {
-                    open.push(path);
+                    pending.push(path);
                 } else if path.extension().is_some_and(|e| e == "rs") {
                     let text = std::fs::read_to_string(&path).unwrap();
                     let text = text.split("#[cfg(test)]").next().unwrap();
-                    let before = if path.ends_with("wire/src/code.rs") { " = \"" } else { "Note::new(\"" };
-                    for code in text.split(before).skip(1).filter_map(|r| r.split('"').next()) {
+                    let marker = if path.ends_with("wire/src/code.rs") { " = \"" } else { "Note::new(\"" };
+                    for code in text.split(marker).skip(1).filter_map(|r| r.split('"').next()) {
                         if code.starts_with('-') || code.ends_with('-') {
                             continue; // a prefix or a suffix
                         }
@@ -491,8 +497,8 @@ mod tests {
             let key = |l: &str| Some(l.split_once(" =")?.0.to_owned()).filter(|k| !k.starts_with(' '));
             text.lines().filter_map(key).collect::<std::collections::BTreeSet<_>>()
         };
-        for words in components::messages() {
-            assert_eq!(keys(words.english), keys(words.chinese));
+        for catalogue in components::messages() {
+            assert_eq!(keys(catalogue.english), keys(catalogue.chinese));
         }
         for (language, own) in [(Language::English, ENGLISH_CATALOGUES), (Language::Chinese, CHINESE_CATALOGUES)] {
             for text in language.sources() {
@@ -504,11 +510,10 @@ mod tests {
         assert_eq!(Texts::choose(Some("zh")).plain("component-etcd"), "etcd");
     }
 
-    /// Every reason that the failover protocol gives, by its code, has a text in both languages.
     #[test]
-    fn every_reason_has_a_text() {
+    fn every_failover_reason_has_a_message_in_both_languages() {
         let node = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../failover/src/node");
-        let before = [
+        let markers = [
             "fence(\"",
             "lose_lease(\"",
             "return Some(\"",
@@ -518,36 +523,35 @@ mod tests {
             "waits: \"",
         ];
         let catalogues = ["en", "zh-CN"].map(|l| std::fs::read_to_string(format!("locales/{l}/codes.ftl")).unwrap());
-        let mut known = 0;
+        let mut count = 0;
         for file in std::fs::read_dir(node).unwrap().flatten() {
             let source = std::fs::read_to_string(file.path()).unwrap();
-            for code in before.iter().flat_map(|b| source.split(b).skip(1)).filter_map(|rest| rest.split('"').next()) {
+            for code in markers.iter().flat_map(|b| source.split(b).skip(1)).filter_map(|rest| rest.split('"').next()) {
                 assert!(catalogues.iter().all(|c| c.contains(&format!("\nreason-{code} = "))), "no text for {code}");
-                known += 1;
+                count += 1;
             }
         }
-        assert!(known > 20, "{known}");
+        assert!(count > 20, "{count}");
     }
 
     #[test]
     fn codes_inside_a_note_are_translated() {
         let fenced = Note::new("replication-fenced").with("why", "lease-over");
-        let silent = Note::new("database-silent").with("error", "no answer in time");
+        let timeout = Note::new("database-silent").with("error", "no answer in time");
         let unit = Note::new("unit-failed").with("unit", "nginx").with("verb", "start").with("log", "-");
         let english = Texts::choose(Some("en"));
         assert!(english.note(&fenced).contains("(its lease has expired)"), "{}", english.note(&fenced));
         assert!(english.note(&unit).starts_with("nginx failed to start"), "{}", english.note(&unit));
         let chinese = Texts::choose(Some("zh"));
-        for (note, text) in [(fenced, "租约已到期"), (silent, "请求超时"), (unit, "nginx 启动失败")] {
+        for (note, text) in [(fenced, "租约已到期"), (timeout, "请求超时"), (unit, "nginx 启动失败")] {
             assert!(chinese.note(&note).contains(text), "{}", chinese.note(&note));
         }
         let killed = Note::new("history-server-killed").with("trigger", "server-silent");
-        assert!(english.note(&killed).contains("unresponsive"), "a code that selects a variant is not worded");
+        assert!(english.note(&killed).contains("unresponsive"), "a code that selects a variant must not be translated");
         let other = Note::new("replication-fenced").with("why", "another code");
         assert!(english.note(&other).contains("(another code)"));
     }
 
-    /// A connection error is fully translated, including its nested notes.
     #[test]
     fn nested_notes_are_translated() {
         let refused = Note::new("ssh-unreachable").with("address", "10.0.0.1:22");
@@ -564,7 +568,7 @@ mod tests {
     }
 
     #[test]
-    fn an_outdated_file_is_referred_to_config_show() {
+    fn outdated_cluster_file_messages_suggest_config_show() {
         for language in ["en", "zh"] {
             for (code, base, expected) in [
                 ("file-stale", "known", true),

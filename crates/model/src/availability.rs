@@ -10,15 +10,15 @@ pub struct Availability {
     pub mttr_hours: f64,
 }
 
-/// Figures for each kind of failure. `None` selects the default of the availability calculation.
+/// MTBF and MTTR for each kind of failure. `None` selects the default of the availability calculation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Availabilities {
     /// Failure of a host that has no figures of its own.
     pub host: Option<Availability>,
-    /// A component on a host.
+    /// Failure of a component on a host.
     pub component: Option<Availability>,
-    /// All hosts of a failure domain at once.
+    /// Failure of all hosts of a failure domain at once.
     pub domain: Option<Availability>,
     /// Loss of the network connection to a failure domain.
     pub cut: Option<Availability>,

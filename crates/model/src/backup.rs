@@ -43,9 +43,9 @@ pub struct FilesBackup {
 impl Cluster {
     /// The destination that all backups and snapshots share.
     pub fn backup_destination(&self) -> Option<&BackupDestination> {
-        let of_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.to));
-        let of_kubernetes = || Some(&self.kubernetes.as_ref()?.backup.as_ref()?.to);
-        of_database.or_else(of_kubernetes).or(self.files_backup.as_ref().map(|files| &files.to))
+        let database_destination = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.to));
+        let kubernetes_destination = || Some(&self.kubernetes.as_ref()?.backup.as_ref()?.to);
+        database_destination.or_else(kubernetes_destination).or(self.files_backup.as_ref().map(|files| &files.to))
     }
 
     /// The kinds of data that are backed up.
@@ -84,7 +84,7 @@ pub enum BackupDestination {
     },
 }
 
-/// When backups are made; all times are UTC.
+/// The backup schedule. All times are UTC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Schedule {
     /// At a fixed interval, starting at midnight. `hours` divides 24.
@@ -160,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn schedules_are_what_systemd_understands() {
+    fn schedules_are_parsed_and_converted_to_systemd_on_calendar() {
         for (text, interval_s, calendar) in [
             ("hourly", 3600, "*-*-* 00/1:00:00 UTC"),
             ("every 6h", 21_600, "*-*-* 00/6:00:00 UTC"),

@@ -30,7 +30,7 @@ pub enum Capability {
 }
 
 impl Capability {
-    /// The capabilities that a service in the cluster file may name.
+    /// The capabilities that a service in the cluster file may declare.
     pub const OF_SERVICES: [Self; 9] = [
         Self::Control,
         Self::Coordination,
@@ -59,7 +59,6 @@ impl Capability {
         }
     }
 
-    /// The capability of that identifier.
     pub fn from_id(id: &str) -> Option<Self> {
         Self::OF_SERVICES.into_iter().chain([Self::Platform]).find(|c| c.id() == id)
     }

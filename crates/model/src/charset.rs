@@ -17,10 +17,9 @@ pub enum Charset {
 }
 
 impl Charset {
-    /// Every character set that can be chosen.
     pub const ALL: [Self; 5] = [Self::Utf8mb4, Self::Utf8, Self::Latin1, Self::Gbk, Self::Ascii];
 
-    /// The character set as it is written in the file, and as every server understands it.
+    /// The name in the cluster file and in SQL.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Utf8mb4 => "utf8mb4",
@@ -31,9 +30,8 @@ impl Charset {
         }
     }
 
-    /// Inverse of [`Self::word`].
-    pub fn from_word(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|c| c.word() == word)
+    pub fn from_word(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|c| c.word() == name)
     }
 
     /// Whether a collation belongs to this character set, based on the prefix of its name.

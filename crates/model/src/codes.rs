@@ -8,13 +8,12 @@ macro_rules! codes {
     ($($name:ident = $id:literal [$($arg:literal),*];)*) => {
         $(pub(crate) const $name: Code = Code { id: $id, args: &[$($arg),*] };)*
 
-        /// Every kind of problem.
         pub const CODES: &[Code] = &[$($name),*];
     };
 }
 
 codes! {
-    // The text of the file.
+    // YAML syntax and structure.
     FILE_TOO_LARGE = "file-too-large" ["size", "limit"];
     YAML_EMPTY = "yaml-empty" [];
     YAML_DOCUMENTS = "yaml-documents" [];
@@ -75,7 +74,7 @@ codes! {
     UNKNOWN_ROLE = "unknown-role" ["role", "nearest", "expected"];
     DUPLICATE_ROLE = "duplicate-role" ["role", "host"];
 
-    // Logging in, and secrets.
+    // SSH and secrets.
     BAD_USER = "bad-user" [];
     AUTH_TWICE = "auth-twice" [];
     PASSPHRASE_WITHOUT_KEY = "passphrase-without-key" [];

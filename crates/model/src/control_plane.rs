@@ -25,7 +25,7 @@ pub struct ComponentSettings {
     pub args: BTreeMap<String, String>,
     /// Contents by file name.
     pub files: BTreeMap<String, String>,
-    /// Host paths that the pod sees, read-only, at the same path.
+    /// Host paths that are mounted read-only at the same path in the pod.
     pub mounts: Vec<String>,
 }
 

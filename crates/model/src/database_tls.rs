@@ -27,7 +27,6 @@ pub enum DatabaseTlsMode {
 impl DatabaseTlsMode {
     pub const ALL: [Self; 5] = [Self::Preferred, Self::Required, Self::VerifyCa, Self::VerifyIdentity, Self::Disabled];
 
-    /// The mode as it is written in the file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Preferred => "preferred",
@@ -55,7 +54,8 @@ impl DatabaseTls {
     /// The external database's CA is stored with the secrets, so that operators who lack the file can still apply.
     pub const CA_SECRET: &str = "external-database/ca";
 
-    /// `None` if the mode needs a CA file and has none, or would ignore it. As in MySQL, a CA file alone verifies the CA.
+    /// `None` if the mode needs a CA file and has none, or would ignore it. As in MySQL, a CA file alone means
+    /// `verifyCa`.
     pub fn new(mode: Option<DatabaseTlsMode>, ca_file: Option<PathBuf>) -> Option<Self> {
         match (mode, ca_file) {
             (None | Some(DatabaseTlsMode::Preferred), None) => Some(Self::Preferred),

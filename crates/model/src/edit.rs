@@ -17,14 +17,14 @@ use crate::{raw, yaml};
 
 /// Removes hosts from the file. Returns `None` if the file must be edited manually.
 pub fn without_hosts(text: &str, leaving: &[&str]) -> Option<String> {
-    let named = names(text)?;
+    let hosts = names(text)?;
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
     let entries: Option<Vec<_>> =
-        named.iter().filter(|(name, _)| leaving.contains(&name.as_str())).map(|(_, at)| entry(&lines, *at)).collect();
+        hosts.iter().filter(|(name, _)| leaving.contains(&name.as_str())).map(|(_, at)| entry(&lines, *at)).collect();
     let entries = entries?;
-    let stays = |line: &usize| !entries.iter().any(|e| e.contains(line));
-    let mut changed: String = (0..lines.len()).filter(stays).map(|line| lines[line]).collect();
-    let expected = named.iter().map(|(name, _)| name).filter(|name| !leaving.contains(&name.as_str()));
+    let should_keep = |line: &usize| !entries.iter().any(|e| e.contains(line));
+    let mut changed: String = (0..lines.len()).filter(should_keep).map(|line| lines[line]).collect();
+    let expected = hosts.iter().map(|(name, _)| name).filter(|name| !leaving.contains(&name.as_str()));
     while let Some(shorter) = without_service_host(&changed, leaving) {
         changed = shorter;
     }
@@ -36,12 +36,12 @@ fn without_service_host(text: &str, leaving: &[&str]) -> Option<String> {
     let mut text = Source::new(text).text.to_string();
     let file: raw::File = yaml::read(&text).ok()?;
     let mut lists = file.spec.services.iter().filter_map(|service| service.hosts.as_ref());
-    let gone = lists.find_map(|hosts| {
+    let range = lists.find_map(|hosts| {
         let at = hosts.value.iter().position(|host| leaving.contains(&host.value.as_str()))?;
         range_with_separator(&hosts.value, at)
     })?;
-    text.get(gone.clone()).filter(|gone| !gone.is_empty())?;
-    text.replace_range(gone, "");
+    text.get(range.clone()).filter(|removed| !removed.is_empty())?;
+    text.replace_range(range, "");
     Some(text)
 }
 
@@ -53,18 +53,19 @@ fn range_with_separator(list: &[At<String>], at: usize) -> Option<Range<usize>> 
 
 /// Appends a host to the list. Returns `None` if the file must be edited manually.
 pub fn with_host(text: &str, name: &str, address: IpAddr, roles: &[Role]) -> Option<String> {
-    let named = names(text)?;
+    let hosts = names(text)?;
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
-    let last = entry(&lines, named.last()?.1)?;
-    let beginning = lines.get(last.start)?;
-    let indent = beginning.get(..indent(beginning))?;
-    let end = if beginning.ends_with("\r\n") { "\r\n" } else { "\n" };
+    let last = entry(&lines, hosts.last()?.1)?;
+    let first_line = lines.get(last.start)?;
+    let indent = first_line.get(..indent(first_line))?;
+    let newline = if first_line.ends_with("\r\n") { "\r\n" } else { "\n" };
     let roles: Vec<_> = roles.iter().map(|role| role.word()).collect();
-    let new = format!("{indent}- {{ name: {}, address: {address}, roles: [{}] }}{end}", scalar(name), roles.join(", "));
+    let new =
+        format!("{indent}- {{ name: {}, address: {address}, roles: [{}] }}{newline}", scalar(name), roles.join(", "));
     let (before, after) = (lines.get(..last.end)?.concat(), lines.get(last.end..)?.concat());
-    let gap = if before.ends_with('\n') { "" } else { end };
+    let gap = if before.ends_with('\n') { "" } else { newline };
     let changed = format!("{before}{gap}{new}{after}");
-    let expected = named.iter().map(|(name, _)| name.as_str()).chain([name]);
+    let expected = hosts.iter().map(|(name, _)| name.as_str()).chain([name]);
     has_hosts(&changed, expected).then_some(changed)
 }
 
@@ -73,21 +74,21 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
     let source = Source::new(text);
     let file: raw::File = yaml::read(&source.text).ok()?;
     let host = file.spec.hosts.value.iter().find(|h| h.name.value == former)?;
-    let mut places = [(host.name.span, scalar(name)), (host.address.span, address.to_string())];
-    places.sort_by_key(|(span, _)| std::cmp::Reverse(span.offset));
+    let mut edits = [(host.name.span, scalar(name)), (host.address.span, address.to_string())];
+    edits.sort_by_key(|(span, _)| std::cmp::Reverse(span.offset));
     let mut changed = source.text.to_string();
-    for (span, new) in places {
+    for (span, new) in edits {
         changed.get(span.offset..span.offset + span.len)?;
         changed.replace_range(span.offset..span.offset + span.len, &new);
     }
     // Other references to the old name, such as candidates, now fail validation, which gives their positions.
     while let Some(span) = crate::parse(&changed).err().and_then(|problems| {
-        let names_it = |span: &Span| {
+        let is_former_name = |span: &Span| {
             changed
                 .get(span.offset..span.offset + span.len)
                 .is_some_and(|text| text.trim_matches(['"', '\'']) == former)
         };
-        problems.0.into_iter().map(|problem| problem.span).find(names_it).filter(|_| former != name)
+        problems.0.into_iter().map(|problem| problem.span).find(is_former_name).filter(|_| former != name)
     }) {
         changed.replace_range(span.offset..span.offset + span.len, &scalar(name));
     }
@@ -104,19 +105,22 @@ pub fn with_pending_successor(
     without: Option<Role>,
 ) -> Option<String> {
     let next = with_replaces_key(next, former, successor, without)?;
-    let (named, theirs) = (names(text)?, names(&next)?);
-    let place = |named: &[(String, Span)], host: &str| named.iter().position(|(name, _)| name == host);
-    let (lines, their_lines): (Vec<&str>, Vec<&str>) = (text.split_inclusive('\n').collect(), next.lines().collect());
-    let at = place(&named, former)?;
-    let behind = entry(&lines, named.get(at)?.1)?;
-    let new = their_lines.get(entry(&their_lines, theirs.get(place(&theirs, successor)?)?.1)?)?;
-    let (outer, theirs) = (" ".repeat(indent(lines.get(behind.start)?)), indent(new.first()?));
-    let moved = |line: &&str| format!("{outer}{}\n", line.get(theirs.min(indent(line))..).unwrap_or_default());
-    let before = lines.get(..behind.end)?.concat();
+    let (hosts, next_hosts) = (names(text)?, names(&next)?);
+    let index_of = |hosts: &[(String, Span)], host: &str| hosts.iter().position(|(name, _)| name == host);
+    let (lines, next_lines): (Vec<&str>, Vec<&str>) = (text.split_inclusive('\n').collect(), next.lines().collect());
+    let at = index_of(&hosts, former)?;
+    let former_entry = entry(&lines, hosts.get(at)?.1)?;
+    let new = next_lines.get(entry(&next_lines, next_hosts.get(index_of(&next_hosts, successor)?)?.1)?)?;
+    let (outer, next_indent) = (" ".repeat(indent(lines.get(former_entry.start)?)), indent(new.first()?));
+    let reindent = |line: &&str| format!("{outer}{}\n", line.get(next_indent.min(indent(line))..).unwrap_or_default());
+    let before = lines.get(..former_entry.end)?.concat();
     let gap = if before.ends_with('\n') { "" } else { "\n" };
-    let changed =
-        format!("{before}{gap}{}{}", new.iter().map(moved).collect::<String>(), lines.get(behind.end..)?.concat());
-    let mut expected: Vec<&str> = named.iter().map(|(name, _)| name.as_str()).collect();
+    let changed = format!(
+        "{before}{gap}{}{}",
+        new.iter().map(reindent).collect::<String>(),
+        lines.get(former_entry.end..)?.concat()
+    );
+    let mut expected: Vec<&str> = hosts.iter().map(|(name, _)| name.as_str()).collect();
     expected.insert(at + 1, successor);
     has_hosts(&changed, expected.into_iter()).then_some(changed)
 }
@@ -158,10 +162,11 @@ pub fn with_signer(text: &str, signer: &str) -> Option<String> {
 
 /// Quotes a name if other YAML parsers could read it as a number, a boolean or null.
 fn scalar(name: &str) -> String {
-    let number = name.bytes().all(|b| b.is_ascii_digit() || b"+-._eExXoOaAbBcCdDfF".contains(&b))
+    let is_number = name.bytes().all(|b| b.is_ascii_digit() || b"+-._eExXoOaAbBcCdDfF".contains(&b))
         && name.bytes().any(|b| b.is_ascii_digit());
-    let word = ["true", "false", "yes", "no", "on", "off", "null", "y", "n"].contains(&name.to_lowercase().as_str());
-    if number || word { format!("\"{name}\"") } else { name.to_owned() }
+    let is_keyword =
+        ["true", "false", "yes", "no", "on", "off", "null", "y", "n"].contains(&name.to_lowercase().as_str());
+    if is_number || is_keyword { format!("\"{name}\"") } else { name.to_owned() }
 }
 
 /// The host names with their positions.
@@ -182,18 +187,19 @@ fn indent(line: &str) -> usize {
 /// The lines of the list entry that contains the host name at this position.
 fn entry(lines: &[&str], name: Span) -> Option<Range<usize>> {
     let at = usize::try_from(name.line).ok()?.checked_sub(1)?;
-    let named = lines.get(at)?;
-    let begins = |line: &str| line.trim_start().starts_with("- ");
-    let above = |line: &usize| lines.get(*line).is_some_and(|line| begins(line) && indent(line) < indent(named));
-    let start = if begins(named) { at } else { (0..at).rev().find(above)? };
+    let name_line = lines.get(at)?;
+    let starts_entry = |line: &str| line.trim_start().starts_with("- ");
+    let above =
+        |line: &usize| lines.get(*line).is_some_and(|line| starts_entry(line) && indent(line) < indent(name_line));
+    let start = if starts_entry(name_line) { at } else { (0..at).rev().find(above)? };
     let outer = indent(lines.get(start)?);
     let blank = |line: &str| line.trim().is_empty();
-    let remark = |line: &str| line.trim_start().starts_with('#');
-    let inside = |line: &&&str| blank(line) || remark(line) || indent(line) > outer;
+    let is_comment = |line: &str| line.trim_start().starts_with('#');
+    let inside = |line: &&&str| blank(line) || is_comment(line) || indent(line) > outer;
     let mut end = start + 1 + lines.get(start + 1..)?.iter().take_while(inside).count();
     // Trailing blank lines and outer comments belong to the next entry.
-    let of_next = |line: &str| blank(line) || (remark(line) && indent(line) <= outer);
-    while end > start + 1 && lines.get(end - 1).is_some_and(|line| of_next(line)) {
+    let belongs_to_next = |line: &str| blank(line) || (is_comment(line) && indent(line) <= outer);
+    while end > start + 1 && lines.get(end - 1).is_some_and(|line| belongs_to_next(line)) {
         end -= 1;
     }
     Some(start..end)
@@ -234,7 +240,11 @@ spec:
         let text = TEXT.to_owned() + &with("[node1, \"node2\", node3]", "\n        - node2\n        - node3");
         let left = |names: &[&str]| without_hosts(&text, names).unwrap().split_once("[]\n").unwrap().1.to_owned();
         assert_eq!(left(&["node2"]), with("[node1, node3]", "\n        - node3"));
-        assert_eq!(left(&["node2", "node3"]), with("[node1]", "\n        - node3"), "the check names the last one");
+        assert_eq!(
+            left(&["node2", "node3"]),
+            with("[node1]", "\n        - node3"),
+            "the last host stays, so that validation reports it"
+        );
     }
 
     #[test]
@@ -260,8 +270,8 @@ spec:
         assert_eq!(with(TEXT).unwrap(), TEXT.replace("  endpoints: []\n", &format!("{new}  endpoints: []\n")));
         let windows = TEXT.replace('\n', "\r\n");
         assert_eq!(with(&windows).unwrap(), with(TEXT).unwrap().replace('\n', "\r\n"));
-        let open = TEXT.replace("  endpoints: []\n", "");
-        assert_eq!(with(open.trim_end()).unwrap(), format!("{open}{new}"));
+        let hosts_last = TEXT.replace("  endpoints: []\n", "");
+        assert_eq!(with(hosts_last.trim_end()).unwrap(), format!("{hosts_last}{new}"));
     }
 
     #[test]
@@ -316,8 +326,8 @@ spec:
                 2
             );
         }
-        let ended = without_hosts(&both, &["node2"]).unwrap();
-        assert_eq!(crate::parse(&ended).unwrap(), crate::parse(&next).unwrap());
+        let finished = without_hosts(&both, &["node2"]).unwrap();
+        assert_eq!(crate::parse(&finished).unwrap(), crate::parse(&next).unwrap());
     }
 
     #[test]

@@ -35,8 +35,8 @@ pub struct Endpoint {
     /// Set if connections go through LVS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lvs: Option<Lvs>,
-    /// Marks the endpoint's previous address, which is served until its names have moved. Never set by the cluster
-    /// file.
+    /// Marks the endpoint's previous address, which is served until its DNS names point to the new one. Never set by
+    /// the cluster file.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub former: bool,
 }
@@ -57,10 +57,8 @@ impl Owner {
         *self == Self::Quorate
     }
 
-    /// Every choice.
     pub const ALL: [Self; 2] = [Self::Quorate, Self::Platform];
 
-    /// The choice as it is written in the file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Quorate => "quorate",
@@ -107,10 +105,8 @@ pub enum BalancerKind {
 }
 
 impl BalancerKind {
-    /// Every balancer that can be chosen.
     pub const ALL: [Self; 3] = [Self::Lvs, Self::Maxscale, Self::Haproxy];
 
-    /// The balancer as it is written in the file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Lvs => "lvs",
@@ -124,9 +120,8 @@ impl BalancerKind {
         matches!(self, Self::Haproxy)
     }
 
-    /// Inverse of [`Self::word`].
-    pub fn from_word(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|t| t.word() == word)
+    pub fn from_word(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|t| t.word() == name)
     }
 }
 
@@ -137,7 +132,7 @@ pub struct Vip {
     pub network: String,
     /// Prefix length of that network.
     pub prefix: u8,
-    /// 1..=255, unique in the file; chosen from the address when the file names none.
+    /// 1..=255, unique in the file; derived from the address unless the cluster file sets it.
     pub vrid: u8,
     /// Hosts that may hold the address, most preferred first; at least one.
     pub candidates: Vec<HostName>,

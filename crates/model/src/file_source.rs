@@ -1,4 +1,4 @@
-//! Files and directories on the operator's machine that a service gets on its hosts.
+//! Files and directories on the operator's machine that are copied to a service's hosts.
 //!
 //! The cluster file has only their paths. `ops` lists their contents before a run, because this crate does no I/O.
 
@@ -21,19 +21,19 @@ pub struct FileSource {
 }
 
 impl FileSource {
-    /// Files and directories in all sources of one service. Each is a line of the plan and of the host's manifest.
+    /// Maximum number of entries in all sources of one service. Each is a line of the plan and of the host's manifest.
     pub const MAX_ENTRIES: usize = 1000;
-    /// Bytes in all sources of one service. A host keeps the previous version in memory for a rollback.
+    /// Maximum total size of one service's sources. A host keeps the previous version in memory for a rollback.
     pub const MAX_BYTES: u64 = 128 << 20;
 }
 
-/// What this machine knows about a source.
+/// The contents of a source, if they are known on this machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum SourceContents {
     /// Each host keeps the version that it has.
     #[default]
     Unknown,
-    /// The source is missing here. Each host keeps the version that it has, and a host without one gets this one.
+    /// The source is missing locally. Each host keeps its version, and a host without one receives this listing.
     Deployed(Listing),
     /// The source was read at `root`.
     Local { root: PathBuf, listing: Listing },
@@ -62,14 +62,13 @@ impl Listing {
         !matches!(name, "" | "." | "..") && !name.contains(char::is_control)
     }
 
-    /// Whether every entry stays inside the copy. For listings that come from a host.
+    /// Whether no entry escapes the root directory. Validates listings received from a host.
     pub fn is_confined(&self) -> bool {
         self.0.keys().all(|path| path.is_empty() || path.split('/').all(Self::allows_name))
     }
 }
 
 impl Cluster {
-    /// The sources of all services.
     pub fn file_sources(&self) -> impl Iterator<Item = &FileSource> {
         self.services.iter().flat_map(|service| &service.run).flat_map(|run| run.sources.values())
     }

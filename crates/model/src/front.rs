@@ -18,7 +18,7 @@ pub struct Tls {
     pub redirect: bool,
 }
 
-/// How directors spread connections over the gateways.
+/// Load balancing settings of the LVS directors.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lvs {
     pub scheduler: Scheduler,
@@ -43,10 +43,9 @@ pub enum Scheduler {
 }
 
 impl Scheduler {
-    /// Every choice.
     pub const ALL: [Self; 5] = [Self::Rr, Self::Wrr, Self::Lc, Self::Wlc, Self::Sh];
 
-    /// The choice as it is written in the file.
+    /// The name in the cluster file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Rr => "rr",

@@ -9,16 +9,16 @@ use crate::types::Cluster;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImageRegistry {
-    /// As image references name it: a host, with an optional port.
+    /// A host with an optional port, as in image references.
     pub address: String,
     pub account: Option<ServiceAccount>,
-    /// On the operator's machine.
+    /// A path on the operator's machine.
     pub ca_file: Option<PathBuf>,
     pub plain_http: bool,
 }
 
 impl ImageRegistry {
-    /// The prefix of the following names among the cluster's secrets.
+    /// The name prefix of registry secrets.
     pub const SECRETS: &str = "image-registry/";
 
     pub fn password_secret(&self) -> String {
@@ -30,13 +30,13 @@ impl ImageRegistry {
         format!("{}{}/ca", Self::SECRETS, self.address)
     }
 
-    /// The names that this registry uses.
+    /// The names of this registry's secrets.
     pub fn secrets(&self) -> impl Iterator<Item = String> + use<> {
         let password = self.account.as_ref().map(|_| self.password_secret());
         password.into_iter().chain(self.ca_file.as_ref().map(|_| self.ca_secret()))
     }
 
-    /// Whether containerd's defaults, HTTPS with the host's CAs, do not reach it.
+    /// Whether containerd needs settings other than its default, HTTPS with the host's CAs.
     pub fn has_own_transport(&self) -> bool {
         self.plain_http || self.ca_file.is_some()
     }

@@ -13,18 +13,18 @@ use crate::upstream::Version;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Install {
     pub helm: Version,
-    /// A mirror of Helm's downloads, or a directory on the hosts. `None`: the bootstrap pair, or else Helm's own.
+    /// A download mirror, or a directory on the hosts. `None`: the bootstrap pair, or else the official downloads.
     pub helm_from: Option<String>,
     /// `None`: the bootstrap pair, or else the vendor.
     pub chart: Option<ChartLocation>,
-    /// Of the chart's archive, in lower case.
+    /// The checksum of the chart's archive, in lower case.
     pub sha256: Option<String>,
     pub values: Map<String, Value>,
-    /// As written. They may contain secrets, and take precedence over `values`.
+    /// Paths as written. The files may contain secrets, and take precedence over `values`.
     pub values_files: Vec<PathBuf>,
     pub patches: Vec<ObjectPatch>,
     pub timeout_s: u64,
-    /// `None` in runs that leave the release alone: those of most other workflows, and those that lack one of its files.
+    /// `None` if the run does not change the release: in most other workflows, or if an input file is missing.
     #[serde(skip)]
     pub inputs: Option<InstallInputs>,
 }
@@ -71,7 +71,7 @@ impl fmt::Debug for InstallInputs {
     }
 }
 
-/// Parses a document of Helm or Kubernetes, which read YAML 1.1. An empty one is `null`. The error is the line of the problem.
+/// Parses a Helm or Kubernetes document as YAML 1.1. An empty document is `null`. The error is a line number.
 pub fn parse_foreign_yaml(text: &str) -> Result<Value, usize> {
     if crate::yaml::is_blank(text) { Ok(Value::Null) } else { crate::yaml::read_foreign(text) }
 }

@@ -20,7 +20,7 @@ use crate::yaml::{self, At};
 /// Cached, because generating the schema takes longer than parsing most files.
 static SCHEMA: LazyLock<Value> = LazyLock::new(schema);
 
-/// All unknown keys in file order, up to the first unparsable text. `first` is the one at which the parser stopped.
+/// All unknown keys in file order, up to the first syntax error. `first` is the key at which the parser stopped.
 pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
     let mut found = KeyFindings::in_file(text).unknown;
     found.sort_by_key(|problem| problem.span);
@@ -40,10 +40,10 @@ pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
 /// Warnings for keys that are present but have no value.
 pub fn without_value(text: &str) -> Vec<FileWarning> {
     let mut found = KeyFindings::default();
-    // Without the schema, so that it also works for a recipe.
+    // Use no schema, so that this also works for a bundle recipe.
     let source = Source::new(text);
     let _ = yaml::read_with(&source.text, Keys { root: &Value::Null, here: None, found: &mut found });
-    let doubt = |(parents, key): (Vec<String>, At<String>)| {
+    let to_warning = |(parents, key): (Vec<String>, At<String>)| {
         let parents: Vec<&str> = parents.iter().map(String::as_str).collect();
         let misread =
             |kind: &'static str| FileWarning::Misread { kind, args: vec![("line", key.span.line.to_string())] };
@@ -60,15 +60,15 @@ pub fn without_value(text: &str) -> Vec<FileWarning> {
             (key.value != "tls").then(|| FileWarning::NoValue(key.value.clone(), key.span.line))
         }
     };
-    found.empty.into_iter().filter_map(doubt).collect()
+    found.empty.into_iter().filter_map(to_warning).collect()
 }
 
 #[derive(Default)]
 struct KeyFindings {
     unknown: Vec<Problem>,
-    /// Each with the keys that lead to it.
+    /// Keys without a value, each with its parent keys.
     empty: Vec<(Vec<String>, At<String>)>,
-    /// The keys that lead to the value that is being read.
+    /// The parent keys of the current value.
     path: Vec<String>,
 }
 
@@ -99,14 +99,14 @@ struct Keys<'s, 'f> {
 impl<'s> Keys<'s, '_> {
     /// The part of the schema that lists the keys or items, after resolving references and nullable wrappers.
     fn resolved(&self) -> Option<&'s Value> {
-        let mut here = self.here?;
+        let mut schema = self.here?;
         loop {
-            here = if let Some(name) = here.get("$ref").and_then(Value::as_str) {
+            schema = if let Some(name) = schema.get("$ref").and_then(Value::as_str) {
                 self.root.pointer(name.strip_prefix('#')?)?
-            } else if let Some(choices) = here.get("anyOf").and_then(Value::as_array) {
+            } else if let Some(choices) = schema.get("anyOf").and_then(Value::as_array) {
                 choices.iter().find(|choice| choice.get("type").and_then(Value::as_str) != Some("null"))?
             } else {
-                return Some(here);
+                return Some(schema);
             };
         }
     }
@@ -118,13 +118,13 @@ impl<'de> DeserializeSeed<'de> for Keys<'_, '_> {
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<bool, D::Error> {
         match self.resolved() {
-            Some(here)
-                if here.get("properties").is_some()
-                    || here.get("additionalProperties").is_some_and(Value::is_object) =>
+            Some(schema)
+                if schema.get("properties").is_some()
+                    || schema.get("additionalProperties").is_some_and(Value::is_object) =>
             {
                 deserializer.deserialize_any(self)
             }
-            Some(here) if here.get("items").is_some() => deserializer.deserialize_any(self),
+            Some(schema) if schema.get("items").is_some() => deserializer.deserialize_any(self),
             None => deserializer.deserialize_any(self),
             _ => Option::<IgnoredAny>::deserialize(deserializer).map(|value| value.is_some()),
         }
@@ -141,17 +141,19 @@ impl<'de> Visitor<'de> for Keys<'_, '_> {
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<bool, A::Error> {
         let here = self.resolved();
         let known = here.and_then(|here| here.get("properties")).and_then(Value::as_object);
-        let others = here.and_then(|here| here.get("additionalProperties"));
+        let additional = here.and_then(|here| here.get("additionalProperties"));
         while let Some(key) = map.next_key::<At<String>>()? {
             let value = known.and_then(|known| known.get(&key.value));
             if let Some(known) = known
                 && value.is_none()
-                && others == Some(&Value::Bool(false))
+                && additional == Some(&Value::Bool(false))
             {
                 self.found.unknown.push(yaml::unknown_key(&key.value, known.keys().map(String::as_str), key.span));
             }
             // Services may be a mapping by name instead of a list.
-            let here = value.or(others.filter(|others| others.is_object())).or(here.and_then(|here| here.get("items")));
+            let here = value
+                .or(additional.filter(|additional| additional.is_object()))
+                .or(here.and_then(|here| here.get("items")));
             self.found.path.push(key.value.clone());
             let has_value = map.next_value_seed(Keys { root: self.root, here, found: self.found })?;
             self.found.path.pop();
@@ -206,7 +208,7 @@ mod tests {
     use crate::{FileWarning, Preset, parse, preset, without_value};
 
     #[test]
-    fn keys_that_were_left_without_a_value_are_found() {
+    fn keys_without_a_value_are_reported() {
         let text = preset(Preset::ThreeNode);
         assert_eq!(without_value(text), []);
         let more = "  notify:\n  services:\n    - { name: a, role: control, run: { once: , command: [/a], files: { a: \"b:\\n\" } } }\n";

@@ -28,7 +28,7 @@ pub struct Kubernetes {
     pub plugin: NetworkPlugin,
     pub pods: Ipv4Net,
     pub services: Ipv4Net,
-    /// How long a drain waits for disruption budgets and for pods to end.
+    /// How long a drain waits for disruption budgets and for pods to terminate.
     pub drain_s: u64,
     /// The time within which the pods of a lost node are replaced, if the file sets it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -59,7 +59,7 @@ pub struct Kubernetes {
     /// Whether workers expose the Kubernetes etcd on their loopback interface.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub etcd_proxy: bool,
-    /// Whether they do so with etcd's grpc-proxy.
+    /// Whether that proxy is etcd's grpc-proxy.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub grpc_proxy: bool,
 }
@@ -70,7 +70,7 @@ pub enum NetworkPlugin {
     Bridge,
     /// The operator's manifest: a URL, or a path on the control plane nodes.
     Manifest(String),
-    /// The operator installs one.
+    /// The operator installs the plugin.
     None,
 }
 
@@ -89,13 +89,13 @@ pub fn is_label_value(text: &str) -> bool {
 }
 
 impl Kubernetes {
-    /// The minor versions whose configuration is known.
+    /// The supported minor versions.
     pub const MINORS: RangeInclusive<u32> = 20..=37;
     pub const PORT: u16 = 6443;
     pub const KUBELET_PORT: u16 = 10250;
     pub const CONTROLLERS_PORT: u16 = 10257;
     pub const SCHEDULER_PORT: u16 = 10259;
-    /// The pod failover time of new clusters, which is also the shortest.
+    /// The pod failover time of new clusters, which is also the minimum.
     pub const FAILOVER_S: u64 = 60;
     /// The official sources of the Kubernetes binaries and images.
     pub const PROGRAMS: &str = "https://dl.k8s.io/release";
@@ -124,13 +124,13 @@ impl Kubernetes {
     /// hosts does not change it.
     pub fn pod_subnet(&self, node: IpAddr) -> Option<Ipv4Net> {
         let IpAddr::V4(node) = node else { return None };
-        let place = node.to_bits() % (1 << 24u8.checked_sub(self.pods.prefix_len())?);
-        Ipv4Net::new(Ipv4Addr::from_bits(self.pods.network().to_bits() + (place << 8)), 24).ok()
+        let index = node.to_bits() % (1 << 24u8.checked_sub(self.pods.prefix_len())?);
+        Ipv4Net::new(Ipv4Addr::from_bits(self.pods.network().to_bits() + (index << 8)), 24).ok()
     }
 
     /// The service IP at a fixed offset in the service network: 1 is the Kubernetes API, 10 is DNS.
-    pub fn service(&self, place: u32) -> Ipv4Addr {
-        Ipv4Addr::from_bits(self.services.network().to_bits() + place)
+    pub fn service(&self, offset: u32) -> Ipv4Addr {
+        Ipv4Addr::from_bits(self.services.network().to_bits() + offset)
     }
 }
 

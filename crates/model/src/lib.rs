@@ -87,7 +87,7 @@ pub use values::{parse_values, values_mistakes};
 /// Largest cluster file that is read, in bytes.
 pub const MAX_BYTES: usize = yaml::MAX_BYTES;
 
-/// Reads a cluster file and checks all of it.
+/// Parses and validates a cluster file.
 ///
 /// # Errors
 /// All problems with their positions, in file order. An error that prevents parsing (syntax, an unknown key, a value of
@@ -120,13 +120,13 @@ pub fn read<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Problems> {
 /// Replaces problems with their root causes, maps their positions to the original text, and masks secrets.
 fn explain_problems(found: Vec<Problem>, source: &Source<'_>, text: &str) -> Problems {
     let causes = typos::cause::Causes::new(&source.text);
-    let in_the_file = |problem: Problem| {
+    let explain = |problem: Problem| {
         let mut problem = causes.root_cause(problem);
         problem.span = source.span(problem.span);
         problem.related.iter_mut().for_each(|(span, _)| *span = source.span(*span));
         problem
     };
-    let mut found: Vec<Problem> = found.into_iter().map(in_the_file).collect();
+    let mut found: Vec<Problem> = found.into_iter().map(explain).collect();
     // One typo can cause several problems, which are now identical.
     found.dedup();
     mask::mask_arguments(&mut found, text);
@@ -145,7 +145,7 @@ fn explain_parse_error(problem: Problem, text: &str) -> Vec<Problem> {
     if !header.is_empty() {
         return header;
     }
-    let of_key = [codes::UNKNOWN_KEY.id, codes::COMPOSE_KEY.id].contains(&problem.code);
-    let unknown = if of_key { keys::unknown(text, &problem) } else { Vec::new() };
+    let is_key_error = [codes::UNKNOWN_KEY.id, codes::COMPOSE_KEY.id].contains(&problem.code);
+    let unknown = if is_key_error { keys::unknown(text, &problem) } else { Vec::new() };
     if unknown.is_empty() { vec![problem] } else { unknown }
 }

@@ -27,7 +27,7 @@ pub struct ManifestObject {
     pub file: String,
     pub line: usize,
     pub kind: String,
-    /// Unchanged, because Kubernetes reads YAML 1.1, in which `0644` is an octal number.
+    /// The original text, because Kubernetes reads YAML 1.1, in which `0644` is an octal number.
     pub text: String,
 }
 
@@ -68,7 +68,8 @@ impl ManifestObject {
         for document in lines.split(|line| is_separator(line)) {
             let text = document.concat();
             if !crate::yaml::is_blank(&text) {
-                let header: Header = crate::yaml::read_foreign(&text).map_err(|inside| line + inside - 1)?;
+                let header: Header =
+                    crate::yaml::read_foreign(&text).map_err(|relative_line| line + relative_line - 1)?;
                 if header.api_version.is_empty() || header.kind.is_empty() {
                     return Err(line);
                 }
@@ -105,7 +106,7 @@ mod tests {
 
     /// YAML 1.2 forbids it, but Helm and kubectl accept it, and Rainbond's CRDs have it.
     #[test]
-    fn a_quoted_text_may_continue_without_indentation() {
+    fn a_quoted_scalar_may_continue_without_indentation() {
         let text = "apiVersion: v1\nkind: A\nspec:\n  description: 'one\n  two'\n";
         let objects = ManifestObject::split("a.yaml", text).unwrap();
         assert_eq!(crate::parse_foreign_yaml(&objects[0].text).unwrap()["spec"]["description"], "one two");
@@ -125,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn a_document_that_is_not_an_object_is_located() {
+    fn a_non_object_document_is_reported_with_its_line() {
         for wrong in ["replicas: 2\n", "- a\n", "{ apiVersion: v1, kind: '' }\n"] {
             assert_eq!(
                 ManifestObject::split("a.yaml", &format!("apiVersion: v1\nkind: A\n---\n{wrong}")),

@@ -1,4 +1,4 @@
-//! Hides secrets in the file's own text, for messages that show the lines around a mistake.
+//! Masks secrets in the cluster file excerpts that error messages show.
 //!
 //! A plain-text password is refused, but showing the offending line would print it. Masking operates on the text,
 //! because it must also work if the file cannot be parsed.
@@ -6,7 +6,7 @@
 use crate::problem::Problem;
 use crate::typos::source::Source;
 
-/// Keys of the mapping that says where a secret comes from.
+/// The keys of a secret source.
 const SOURCES: [&str; 3] = ["env", "file", "prompt"];
 
 /// Lower-case prefixes of keys whose values are secrets.
@@ -28,15 +28,15 @@ const SECRET_KEYS: [&str; 12] = [
 /// Additional prefixes under `notify`, because chat bots and mail providers have their own terms for secrets.
 const NOTIFY_SECRET_KEYS: [&str; 6] = ["key", "sign", "code", "pasw", "加签", "授权码"];
 
-/// The text with everything that looks like a secret replaced by `*`, byte for byte, so that positions still hold.
+/// Replaces every likely secret with `*`, byte for byte, so that offsets stay valid.
 #[must_use]
 pub fn mask_secrets(text: &str) -> String {
     // Match against the normalised text, so that `password：…` is also recognised.
     let source = Source::new(text);
-    let read = mask_options(&mask(&source.text));
+    let masked_normalized = mask_options(&mask(&source.text));
     let mut masked = String::with_capacity(text.len());
     let mut done = 0;
-    for (at, c) in source.text.char_indices().filter(|(at, c)| !read[*at..].starts_with(*c)) {
+    for (at, c) in source.text.char_indices().filter(|(at, c)| !masked_normalized[*at..].starts_with(*c)) {
         let (start, end) = (source.original_offset(at).max(done), source.original_offset(at + c.len_utf8()));
         masked.push_str(&text[done..start]);
         hide(&text[start..end], &mut masked);
@@ -57,23 +57,23 @@ pub(crate) fn mask_arguments(problems: &mut [Problem], text: &str) {
     for problem in
         problems.iter_mut().filter(|problem| !is_variable_typo(problem) && !is_about_container_option(problem))
     {
-        let near = |text: &'_ str| {
+        let excerpt = |text: &'_ str| {
             let from = text.floor_char_boundary(problem.span.offset);
             text[from..text.floor_char_boundary(from + SEARCH_BYTES)].to_owned()
         };
-        let (written, shown) = (near(text), near(&masked));
-        let secret = |value: &str| {
-            let key =
+        let (written, shown) = (excerpt(text), excerpt(&masked));
+        let is_secret = |value: &str| {
+            let is_key =
                 written.split(value).skip(1).any(|rest| rest.trim_start_matches(char::is_alphabetic).starts_with(": "));
-            value.len() > 3 && !key && written.contains(value) && !shown.contains(value)
+            value.len() > 3 && !is_key && written.contains(value) && !shown.contains(value)
         };
-        for value in problem.args.values_mut().filter(|value| secret(value.trim_end_matches('…'))) {
+        for value in problem.args.values_mut().filter(|value| is_secret(value.trim_end_matches('…'))) {
             "***".clone_into(value);
         }
     }
 }
 
-/// A `docker run` line is hidden from its first password onwards, but its options, ports, volumes and image are no secrets.
+/// A `docker run` line is masked from its first password, but its options, ports, volumes and image are not secret.
 fn is_about_container_option(problem: &Problem) -> bool {
     use crate::codes::{BAD_VALUE, COMPOSE_KEY, COMPOSE_VALUE, PORT_MAPPING};
     if problem.code != BAD_VALUE.id {
@@ -89,14 +89,14 @@ fn mask(text: &str) -> String {
     // Lines that are indented deeper than this belong to a secret that began above.
     let mut block: Option<usize> = None;
     // Indentation of a password key without a value on its line. The next line decides whether a secret follows.
-    let mut open: Option<usize> = None;
+    let mut pending_key_indent: Option<usize> = None;
     let mut pem = false;
     // Lines that are indented deeper than this are under `notify`.
     let mut notify: Option<usize> = None;
     for line in text.split_inclusive('\n') {
         let indent = line.len() - line.trim_start_matches([' ', '-']).len();
         let blank = line.trim().is_empty();
-        if !blank && let Some(key) = open.take() {
+        if !blank && let Some(key) = pending_key_indent.take() {
             let source = is_source(line.trim_start()) || line.trim_start().starts_with('{');
             if indent > key && !source {
                 block = Some(key);
@@ -112,12 +112,12 @@ fn mask(text: &str) -> String {
             continue;
         }
         let lower = line.to_ascii_lowercase();
-        let outside = !blank && !lower.trim_start().starts_with('#');
+        let is_content_line = !blank && !lower.trim_start().starts_with('#');
         notify = notify
-            .filter(|at| indent > *at || !outside)
+            .filter(|at| indent > *at || !is_content_line)
             .or(lower.trim_start().starts_with("notify:").then_some(indent));
-        let words = [&SECRET_KEYS[..], if notify.is_some() { &NOTIFY_SECRET_KEYS } else { &[] }].concat();
-        let secret_start = |from| secret_start(&lower, from, &words);
+        let key_prefixes = [&SECRET_KEYS[..], if notify.is_some() { &NOTIFY_SECRET_KEYS } else { &[] }].concat();
+        let secret_start = |from| secret_start(&lower, from, &key_prefixes);
         let mut done = 0;
         // A bot's URL is a credential.
         let hook = line.find("://").map(|at| at + 3).or_else(|| hook_value_start(&lower));
@@ -134,7 +134,7 @@ fn mask(text: &str) -> String {
             let end = start + secret_end(&line[start..]);
             hide(&line[start..end], &mut masked);
             if end == start {
-                open = Some(indent);
+                pending_key_indent = Some(indent);
                 done = end;
                 break;
             }
@@ -149,7 +149,7 @@ fn mask(text: &str) -> String {
 
 /// Hides a command line from its first password argument to the end of the line.
 fn mask_options(text: &str) -> String {
-    const ENDINGS: [&str; 7] = ["pass", "password", "passwd", "secret", "token", "api-key", "masterauth"];
+    const SUFFIXES: [&str; 7] = ["pass", "password", "passwd", "secret", "token", "api-key", "masterauth"];
     let mut masked = String::with_capacity(text.len());
     // In a block list, the value is on the line after its option.
     let mut expects_value = false;
@@ -164,8 +164,8 @@ fn mask_options(text: &str) -> String {
                     expects_value = false;
                     break;
                 }
-                let named = word.starts_with('-') && ENDINGS.iter().any(|ending| word.ends_with(ending));
-                expects_value = named || (redis && word == "-a");
+                let is_secret_option = word.starts_with('-') && SUFFIXES.iter().any(|suffix| word.ends_with(suffix));
+                expects_value = is_secret_option || (redis && word == "-a");
                 mysql |= word.contains("mysql") || word.contains("mariadb");
                 redis |= word.ends_with("redis-cli");
             }
@@ -178,10 +178,11 @@ fn mask_options(text: &str) -> String {
 }
 
 /// The start of the next secret key's value, unless that value is a valid secret source.
-fn secret_start(lower: &str, mut from: usize, words: &[&str]) -> Option<usize> {
+fn secret_start(lower: &str, mut from: usize, key_prefixes: &[&str]) -> Option<usize> {
     // `sk` abbreviates an S3 secret key. Match it only as a whole word, because keys such as `disk` end in it.
-    let short = |rest: &str| rest.find(" sk:").or(rest.find("{sk:")).map(|at| at + 1);
-    while let Some(found) = words.iter().filter_map(|word| lower[from..].find(word)).chain(short(&lower[from..])).min()
+    let find_sk = |rest: &str| rest.find(" sk:").or(rest.find("{sk:")).map(|at| at + 1);
+    while let Some(found) =
+        key_prefixes.iter().filter_map(|word| lower[from..].find(word)).chain(find_sk(&lower[from..])).min()
     {
         let key = from + found;
         let rest = lower[key..].trim_start_matches(|c: char| c.is_alphanumeric() || "_-".contains(c));
@@ -199,12 +200,12 @@ fn secret_start(lower: &str, mut from: usize, words: &[&str]) -> Option<usize> {
     None
 }
 
-/// Whether this entry names a secret source. An invalid variable name may be the secret itself, so it does not count.
+/// Whether this entry is a secret source. An invalid variable name is not, because it may be the secret itself.
 fn is_source(entry: &str) -> bool {
     let name = entry.strip_prefix("env:").and_then(|rest| rest.split(['}', ',']).next()?.split(" #").next());
-    let odd =
+    let is_invalid_name =
         |name: &str| !name.trim().trim_matches(['"', '\'']).chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
-    SOURCES.iter().any(|source| entry.starts_with(source)) && !name.is_some_and(odd)
+    SOURCES.iter().any(|source| entry.starts_with(source)) && !name.is_some_and(is_invalid_name)
 }
 
 /// The range of the password in `scheme://user:password@host`. The scheme is optional.
@@ -228,7 +229,7 @@ fn hook_value_start(lower: &str) -> Option<usize> {
     (hook && !value.trim_start().starts_with(['{', '#', '&', '*'])).then_some(key.len() + 2)
 }
 
-/// Where a value on one line ends: at its closing quote, or at what ends a plain value inside braces.
+/// The end offset of a value: its closing quote, or the end of the line.
 fn secret_end(value: &str) -> usize {
     let bytes = value.as_bytes();
     let line_end = value.trim_end_matches(['\r', '\n']).len();
@@ -242,12 +243,12 @@ fn secret_end(value: &str) -> usize {
     }
 }
 
-fn hide(text: &str, into: &mut String) {
+fn hide(text: &str, output: &mut String) {
     for c in text.chars() {
         if c == '\n' || c == '\r' || c == ' ' {
-            into.push(c);
+            output.push(c);
         } else {
-            into.extend(std::iter::repeat_n('*', c.len_utf8()));
+            output.extend(std::iter::repeat_n('*', c.len_utf8()));
         }
     }
 }
@@ -266,8 +267,8 @@ mod tests {
             "feishu: https://a.cn/hook/SEKR3T",
         ] {
             let text = format!("{}  notify:\n    {notify}\n", crate::preset(crate::Preset::ThreeNode));
-            let said = format!("{}\n{}", crate::parse(&text).unwrap_err(), mask_secrets(&text));
-            assert!(!said.contains("SEKR3T"), "{said}");
+            let output = format!("{}\n{}", crate::parse(&text).unwrap_err(), mask_secrets(&text));
+            assert!(!output.contains("SEKR3T"), "{output}");
         }
     }
 

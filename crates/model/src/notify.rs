@@ -8,7 +8,7 @@ use crate::types::SecretSource;
 #[serde(rename_all = "camelCase")]
 pub struct Notify {
     pub chinese: bool,
-    /// The HTTP proxy for hooks.
+    /// The HTTP proxy for webhooks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
     /// Never empty; at most one of each kind.
@@ -65,10 +65,9 @@ pub enum MailTls {
 }
 
 impl MailTls {
-    /// Every choice.
     pub const ALL: [Self; 3] = [Self::Starttls, Self::Implicit, Self::None];
 
-    /// The choice as it is written in the file.
+    /// The name in the cluster file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Starttls => "starttls",
@@ -79,10 +78,10 @@ impl MailTls {
 }
 
 impl Channel {
-    /// The prefix of channel secrets among the cluster's secrets.
+    /// The name prefix of channel secrets.
     pub const SECRETS: &str = "notify/";
 
-    /// Its key in the file.
+    /// The channel's key in the cluster file.
     pub const fn word(&self) -> &'static str {
         match self {
             Self::Hook { kind: Hook::Webhook, .. } => "webhook",

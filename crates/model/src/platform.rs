@@ -34,7 +34,7 @@ impl Platform {
         }
     }
 
-    /// The registries from which its chart and its operator take images by default.
+    /// The default registries of its chart and its operator.
     pub fn image_registries(self) -> &'static [&'static str] {
         match self.kind {
             PlatformKind::Cloudpods => &["docker.io", "registry.cn-beijing.aliyuncs.com"],
@@ -101,7 +101,7 @@ impl PlatformKind {
     /// Every kind, in the order of the documentation.
     pub const ALL: [Self; 5] = [Self::Cloudpods, Self::Rainbond, Self::Rancher, Self::Kubernetes, Self::Dce];
 
-    /// The kind as it is written in the file.
+    /// The name in the cluster file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Cloudpods => "cloudpods",
@@ -112,9 +112,8 @@ impl PlatformKind {
         }
     }
 
-    /// Inverse of [`Self::word`].
-    pub fn from_word(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|k| k.word() == word)
+    pub fn from_word(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|k| k.word() == name)
     }
 
     /// Whether its control plane keeps its state in etcd.

@@ -20,7 +20,7 @@ pub enum Preset {
 }
 
 impl Preset {
-    /// Those in which `apply` installs a platform on three hosts.
+    /// The presets in which `apply` installs a platform on three hosts.
     pub const PLATFORMS: [Self; 4] = [Self::Cloudpods, Self::Rainbond6, Self::Rainbond517, Self::Rancher2];
 }
 

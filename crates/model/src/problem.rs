@@ -23,7 +23,7 @@ impl Span {
     /// The start of the file, used if the position is unknown.
     pub const START: Self = Self { offset: 0, len: 0, line: 1, column: 1 };
 
-    /// The point at which it begins.
+    /// An empty span at the same position.
     pub(crate) fn start(self) -> Self {
         Self { len: 0, ..self }
     }
@@ -48,7 +48,7 @@ impl Code {
     }
 }
 
-/// One thing that the operator must change.
+/// An error in the cluster file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     /// Selects the message `problem-<code>` with its attributes `.reason` and `.hint`.
@@ -67,8 +67,8 @@ impl Problem {
         self
     }
 
-    pub(crate) fn related(mut self, span: Span, what: impl fmt::Display) -> Self {
-        self.related.push((span, printable(&what.to_string())));
+    pub(crate) fn related(mut self, span: Span, label: impl fmt::Display) -> Self {
+        self.related.push((span, printable(&label.to_string())));
         self
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The JSON Schema for editors comes from these types, so their comments are the operator's documentation.
 //! `make docs-generate` builds the reference from them, including their `Default:`, `Example:` and `See:` lines.
-//! Values remain strings or plain numbers here, so that an invalid one becomes a finding with its own position instead
+//! Values remain strings or plain numbers here, so that an invalid one becomes a problem with its own position instead
 //! of aborting the parse. Positions are lost inside tagged, untagged and flattened types, so alternatives are optional
 //! keys of which validation requires exactly one.
 
@@ -500,7 +500,7 @@ impl<'de> Deserialize<'de> for Hidden {
     }
 }
 
-/// Where a secret comes from: exactly one of env, file and prompt; or the mistake of writing the secret itself.
+/// The source of a secret (exactly one of env, file and prompt), or a plain-text secret, which is an error.
 #[derive(Debug)]
 pub(crate) enum SecretSource {
     /// Not a mapping: most likely the secret. Its value is not kept.

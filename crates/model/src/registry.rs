@@ -11,7 +11,7 @@ use crate::types::{Cluster, Endpoint, Host, Role, SecretSource};
 pub struct Bootstrap {
     /// The public key that bundles must be signed with.
     pub signer: String,
-    /// Whether it is a package source of the hosts.
+    /// Whether the hosts use the pair as a package repository.
     pub packages: bool,
     /// Whether clients may upload images.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

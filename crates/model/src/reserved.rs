@@ -3,7 +3,6 @@
 
 use std::path::Path;
 
-/// MariaDB's data.
 pub const DATABASE_DATA: &str = "/var/lib/mysql";
 /// etcd's data: the default directory, and the one used alongside another etcd. kubeadm requires an empty
 /// `/var/lib/etcd`, and `kubeadm reset` wipes it.
@@ -12,7 +11,7 @@ pub const ETCD_DATA: [&str; 2] = ["/var/lib/etcd/quorate", "/var/lib/quorate-etc
 pub const KUBE_ETCD_DATA: &str = "/var/lib/quorate-kube-etcd/quorate";
 pub const KUBELET_DATA: &str = "/var/lib/kubelet";
 pub const CONTAINERD_DATA: &str = "/var/lib/containerd";
-/// Where a host stores container images: the first of these that exists.
+/// A host stores container images in the first of these directories that exists.
 pub const IMAGE_DIRECTORIES: [&str; 3] = ["/var/lib/docker", CONTAINERD_DATA, "/var/lib"];
 
 /// The client, peer, and health and metrics ports of the Kubernetes etcd.

@@ -1,4 +1,4 @@
-//! The JSON Schema of the file, from the same types that read it.
+//! The JSON Schema of the cluster file, generated from the types that parse it.
 
 use crate::raw;
 

@@ -75,7 +75,7 @@ pub struct Run {
     pub secrets: BTreeMap<String, Option<SecretSource>>,
     pub memory_mib: Option<u32>,
     pub user: Option<String>,
-    /// The uid and gid of its own account, if the file sets them.
+    /// The uid and gid of the service's generated account, if the file sets them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uid: Option<u32>,
     /// Replaces the entrypoint of a container's image.
@@ -104,7 +104,7 @@ pub enum Program {
     Image { reference: String, archive: Option<PathBuf>, args: Vec<Template>, volumes: Vec<String>, runtime: Runtime },
     /// A systemd unit that a package installs.
     Unit(String),
-    /// A program by its absolute path, and its arguments.
+    /// The absolute path of an executable, and its arguments.
     Command(Vec<Template>),
     /// The NFS server in front of the shared storage, for clients in these networks.
     Export { clients: Vec<IpNet> },
@@ -122,10 +122,9 @@ pub enum Runtime {
 }
 
 impl Runtime {
-    /// Every choice.
     pub const ALL: [Self; 2] = [Self::Podman, Self::Docker];
 
-    /// The choice as it is written in the file, which is the name of its program.
+    /// The name in the cluster file, which is also the name of the binary.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Podman => "podman",
@@ -151,7 +150,7 @@ pub enum Health {
         service: String,
     },
     Command(Vec<String>),
-    /// An NFS server answers a call.
+    /// An NFS server responds to an RPC call.
     Nfs {
         port: u16,
     },
@@ -194,9 +193,9 @@ pub struct BackendTls {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum BackendTrust {
-    /// Those of the CAs in the host's trust store.
+    /// Trust the CAs in the host's trust store.
     System,
-    /// Those of these CAs, in PEM.
+    /// Trust these CAs, in PEM.
     Ca(String),
     /// Verification is disabled.
     Any,
@@ -217,10 +216,9 @@ pub enum Protocol {
 }
 
 impl Protocol {
-    /// Every choice.
     pub const ALL: [Self; 4] = [Self::Http, Self::Websocket, Self::Grpc, Self::Tcp];
 
-    /// The choice as it is written in the file.
+    /// The name in the cluster file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Http => "http",
@@ -250,17 +248,15 @@ impl Service {
         self.run.as_ref()?.spare_port
     }
 
-    /// Its ports, and the spare one.
     pub fn all_ports(&self) -> impl Iterator<Item = u16> {
         self.ports.iter().copied().chain(self.spare_port())
     }
 
-    /// The TLS settings for one of its ports, if a route says that it speaks TLS there.
+    /// The TLS settings for one of its ports, if a route enables backend TLS there.
     pub fn tls_at(&self, port: u16) -> Option<&BackendTls> {
         self.routes.iter().filter(|route| route.port == port).find_map(|route| route.backend_tls.as_ref())
     }
 
-    /// Whether it needs the shared storage.
     pub fn uses_storage(&self) -> bool {
         self.run.as_ref().is_some_and(|run| run.storage)
     }
@@ -322,7 +318,6 @@ impl Cluster {
         self.vips().any(|(_, vip)| vip.address == address) || self.service_vips().any(|(_, vip)| vip == address)
     }
 
-    /// Every route, with its service.
     pub fn routes(&self) -> impl Iterator<Item = (&Service, &Route)> {
         self.services.iter().flat_map(|service| service.routes.iter().map(move |route| (service, route)))
     }

@@ -1,4 +1,4 @@
-//! Service networks: networks that carry virtual IPs, apart from the traffic between the hosts.
+//! Service networks carry virtual IPs, separately from the traffic between the hosts.
 
 use std::net::IpAddr;
 
@@ -25,7 +25,6 @@ impl Host {
 }
 
 impl Cluster {
-    /// The network that contains an address.
     pub fn network_of(&self, address: IpAddr) -> Option<&Network> {
         self.networks.iter().find(|network| network.cidr.contains(&address))
     }
@@ -48,7 +47,7 @@ impl Cluster {
         host.service_addresses.iter().filter_map(link).collect()
     }
 
-    /// The service link on which a host holds or reaches a virtual IP; `None` if it has none to that network.
+    /// The service link on which a host holds or reaches a virtual IP; `None` if the host has no link to that network.
     pub fn service_link(&self, host: &Host, vip: IpAddr) -> Option<ServiceLink<'_>> {
         self.service_links(host).into_iter().find(|link| link.network.cidr.contains(&vip))
     }

@@ -7,14 +7,14 @@ use crate::types::{Cluster, Endpoint};
 /// A certificate and its key on the operator's machine.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct SiteCertificate<'c> {
-    /// `None` for the console's.
+    /// `None` for the console's certificate.
     pub endpoint: Option<&'c Endpoint>,
     pub certificate: &'c Path,
     pub key: &'c Path,
 }
 
 impl<'c> SiteCertificate<'c> {
-    /// The prefix of their names among the cluster's secrets.
+    /// The name prefix of certificate secrets.
     pub const SECRETS: &'static str = "tls/";
 
     fn new(endpoint: Option<&'c Endpoint>, (certificate, key): &'c (PathBuf, PathBuf)) -> Self {
@@ -25,7 +25,7 @@ impl<'c> SiteCertificate<'c> {
     pub fn secrets(&self) -> [String; 2] {
         // An endpoint may be called `console`, but its name has no dot.
         let owner = self.endpoint.map_or("spec.console", |endpoint| endpoint.name.as_str());
-        ["certificate", "key"].map(|what| format!("{}{owner}/{what}", Self::SECRETS))
+        ["certificate", "key"].map(|part| format!("{}{owner}/{part}", Self::SECRETS))
     }
 
     /// The key of the cluster file that refers to it.

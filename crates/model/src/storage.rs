@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::types::HostName;
 
-/// Where shared files are kept.
+/// The backend of the shared storage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Storage {
@@ -29,7 +29,7 @@ pub struct NfsServer {
     pub directory: String,
     /// Whether the files may be on the system or database disk.
     pub system_disk: bool,
-    /// No host is in two of them.
+    /// Each host has at most one mount.
     pub mounts: Vec<Mount>,
 }
 
@@ -40,7 +40,7 @@ pub struct Export {
     pub version: NfsVersion,
     /// Mount options in addition to Quorate's defaults.
     pub options: Vec<String>,
-    /// No host is in two of them.
+    /// Each host has at most one mount.
     pub mounts: Vec<Mount>,
 }
 
@@ -48,7 +48,7 @@ pub struct Export {
 pub enum NfsVersion {
     #[serde(rename = "3")]
     V3,
-    /// The latest minor version that the server has.
+    /// The latest minor version that the server supports.
     #[default]
     #[serde(rename = "4")]
     V4,
@@ -63,7 +63,7 @@ pub enum NfsVersion {
 impl NfsVersion {
     pub const ALL: [Self; 5] = [Self::V3, Self::V4, Self::V40, Self::V41, Self::V42];
 
-    /// As it is written in the file, and in the options of a mount.
+    /// The version as in the cluster file and in mount options.
     pub const fn word(self) -> &'static str {
         match self {
             Self::V3 => "3",
@@ -76,7 +76,6 @@ impl NfsVersion {
 }
 
 impl Storage {
-    /// The mount points.
     pub fn mounts(&self) -> &[Mount] {
         match self {
             Self::Glusterfs(Glusterfs { mounts, .. })
@@ -86,7 +85,7 @@ impl Storage {
         }
     }
 
-    /// Where the storage hosts keep the files.
+    /// The data directory on the storage hosts.
     pub fn directory(&self) -> Option<&str> {
         match self {
             Self::Glusterfs(Glusterfs { directory, .. }) | Self::Nfs(NfsServer { directory, .. }) => Some(directory),
@@ -110,16 +109,16 @@ pub struct Glusterfs {
     pub sets: Vec<ReplicaSet>,
     /// Whether the operator accepts the split-brain risk of two replicas without an arbiter.
     pub may_split: bool,
-    /// Where each host has its brick.
+    /// The brick directory on each host.
     pub directory: String,
     /// Whether the operator allows bricks on the system disk.
     pub system_disk: bool,
     pub tls: bool,
-    /// No host is in two of them.
+    /// Each host has at most one mount.
     pub mounts: Vec<Mount>,
 }
 
-/// Hosts that keep the same files.
+/// Hosts that store copies of the same files.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicaSet {
     pub copies: Vec<HostName>,

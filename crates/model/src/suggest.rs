@@ -29,7 +29,7 @@ const SYNONYMS: [(&str, &[&str]); 22] = [
     ("keyFile", &["sshkeypath", "privatekey", "privatekeypath", "identityfile", "sshkey"]),
 ];
 
-/// Compose keys and `docker run` options without an equivalent, by the advice that is given for them.
+/// Compose keys and `docker run` options without an equivalent, grouped by the keyword of their hint.
 const COMPOSE: [(&str, &[&str]); 11] = [
     ("build", &["build", "pull_policy", "pull", "platform"]),
     ("order", &["depends_on", "links", "link"]),
@@ -66,14 +66,14 @@ pub(crate) fn compose_advice(key: &str) -> Option<&'static str> {
 /// The candidate that other tools call `word`.
 fn find_synonym<'a>(word: &str, mut candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let word: String = word.chars().filter(|c| !matches!(c, '-' | '_')).flat_map(char::to_lowercase).collect();
-    candidates.find(|c| SYNONYMS.iter().any(|(here, there)| here == c && there.contains(&word.as_str())))
+    candidates.find(|c| SYNONYMS.iter().any(|(name, synonyms)| name == c && synonyms.contains(&word.as_str())))
 }
 
 /// The candidate of which `word` is most likely a synonym or a typo, if any is close enough.
 pub(crate) fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let candidates: Vec<&str> = candidates.into_iter().collect();
-    if let Some(meant) = find_synonym(word, candidates.iter().copied()) {
-        return Some(meant);
+    if let Some(synonym) = find_synonym(word, candidates.iter().copied()) {
+        return Some(synonym);
     }
     let limit = (word.chars().count() / 3).max(1);
     candidates
@@ -84,7 +84,7 @@ pub(crate) fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a s
         .map(|(_, c)| c)
 }
 
-/// Optimal string alignment: insertions, deletions, substitutions and swaps of neighbours.
+/// The edit distance (optimal string alignment): insertions, deletions, substitutions and transpositions.
 pub(crate) fn distance(a: &str, b: &str) -> Option<usize> {
     let a: Vec<char> = a.chars().take(MAX_CHARS + 1).collect();
     let b: Vec<char> = b.chars().take(MAX_CHARS + 1).collect();
@@ -118,7 +118,7 @@ mod tests {
     #[test]
     fn typos_get_a_suggestion_and_unrelated_words_do_not() {
         let keys = ["address", "roles", "name", "failureDomain"];
-        for (typed, meant) in [
+        for (typed, expected) in [
             ("adress", Some("address")),
             ("Address", Some("address")),
             ("rolse", Some("roles")),
@@ -130,7 +130,7 @@ mod tests {
             ("colour", None),
             ("", None),
         ] {
-            assert_eq!(nearest(typed, keys), meant, "{typed}");
+            assert_eq!(nearest(typed, keys), expected, "{typed}");
         }
         assert_eq!(nearest("httpProxy", ["etcdProxy", "proxy"]), Some("proxy"));
     }

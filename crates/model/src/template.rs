@@ -26,7 +26,7 @@ pub enum Variable {
     Vip,
     /// Three quarters of the service's memory limit.
     HeapMib,
-    /// Where clients reach this endpoint.
+    /// The address of this endpoint.
     Endpoint(String),
     DatabaseHost,
     DatabasePort,
@@ -61,8 +61,8 @@ impl Template {
     /// Parses a template. `{{{{` is a literal `{{`.
     ///
     /// # Errors
-    /// A variable name that `known` rejects, or the text after unclosed braces.
-    pub(crate) fn parse(mut text: &str, known: impl Fn(&str) -> Option<Variable>) -> Result<Self, &str> {
+    /// A variable name that `resolve` rejects, or the text after unclosed braces.
+    pub(crate) fn parse(mut text: &str, resolve: impl Fn(&str) -> Option<Variable>) -> Result<Self, &str> {
         let mut parts = Vec::new();
         while let Some((before, rest)) = text.split_once("{{") {
             parts.push(Part::Text(before.to_owned()));
@@ -72,7 +72,7 @@ impl Template {
                 continue;
             }
             let (name, rest) = rest.split_once("}}").ok_or(rest.lines().next().unwrap_or_default())?;
-            parts.push(Part::Variable(known(name.trim()).ok_or(name.trim())?));
+            parts.push(Part::Variable(resolve(name.trim()).ok_or(name.trim())?));
             text = rest;
         }
         parts.push(Part::Text(text.to_owned()));
@@ -93,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_found_and_all_else_stays_text() {
+    fn variables_are_parsed_and_other_text_is_literal() {
         let parse = |text| Template::parse(text, |name| (name == "cluster").then_some(Variable::Cluster));
         let text = |text: &str| Part::Text(text.to_owned());
         let expected = vec![text("${a} }} "), Part::Variable(Variable::Cluster), text("{{"), text(" .Go }}")];

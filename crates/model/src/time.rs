@@ -17,8 +17,9 @@ pub struct Time {
 impl Cluster {
     /// The time sources of all other hosts: the first control hosts, or the first hosts if none has that role.
     pub fn time_sources(&self) -> Vec<&Host> {
-        let control = self.hosts.iter().any(|host| host.roles.contains(&Role::Control));
-        let fit = |host: &&Host| self.time.is_some() && (!control || host.roles.contains(&Role::Control));
-        self.hosts.iter().filter(fit).take(SOURCES).collect()
+        let has_control_hosts = self.hosts.iter().any(|host| host.roles.contains(&Role::Control));
+        let is_eligible =
+            |host: &&Host| self.time.is_some() && (!has_control_hosts || host.roles.contains(&Role::Control));
+        self.hosts.iter().filter(is_eligible).take(SOURCES).collect()
     }
 }

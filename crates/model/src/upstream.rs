@@ -4,13 +4,13 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// Whatever is not set here comes from the distribution or the engine image.
+/// Components without a version here come from the distribution or the engine image.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Upstream {
-    /// Of the dedicated Kubernetes etcd.
+    /// The version of the dedicated Kubernetes etcd.
     pub etcd: Option<Version>,
     pub runtime: Option<RuntimeVersions>,
-    /// A mirror, or a directory on the hosts. `None`: the bootstrap pair, or without one the projects' own downloads.
+    /// A mirror, or a directory on the hosts. `None`: the bootstrap pair, or else the official downloads.
     pub from: Option<String>,
 }
 
@@ -20,7 +20,7 @@ impl Upstream {
     }
 }
 
-/// They are set together, because distributions package containerd with its runc.
+/// These versions are set together, because distributions package containerd with its runc.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RuntimeVersions {
     pub containerd: Version,

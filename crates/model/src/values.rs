@@ -10,7 +10,7 @@ use crate::problem::Problem;
 use crate::typos::character::is_odd_space;
 use crate::yaml::{self, At};
 
-/// The keys that lead to the cluster file's maps for Helm and Kubernetes.
+/// The key paths of the cluster file's inline maps for Helm and Kubernetes.
 pub(crate) const INLINE: [&[&str]; 2] =
     [&["spec", "platform", "install", "values"], &["spec", "platform", "install", "patches", "merge"]];
 
@@ -23,8 +23,8 @@ pub fn parse_values(text: &str) -> Result<Vec<BTreeMap<String, Value>>, Problem>
     yaml::read_foreign_documents::<At<Value>>(text)?.into_iter().map(map).collect()
 }
 
-/// The likely mistakes in the map that the keys `root` lead to, up to a syntax error. Each has a line and a kind, whose text
-/// is `misread-<kind>`.
+/// Likely errors in the map at the key path `root`, up to the first syntax error. Each has a line and a kind, whose
+/// message is `misread-<kind>`.
 pub fn values_mistakes(text: &str, root: &[&str]) -> Vec<(&'static str, usize)> {
     // One entry for each open collection. A map has its latest key, and whether that key's value comes next.
     let mut open: Vec<Option<(String, bool)>> = Vec::new();
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn likely_mistakes_are_located() {
+    fn likely_errors_in_values_are_reported_with_their_line() {
         let text = "a.b: 1\nc:\n\u{3000}d: 2\ne: [!secret f]\ng: { h.i: !!str 3 }\n'j.k': l.m\nn.o: 4\n";
         let expected = [("values-dots", 1), ("values-space", 3), ("values-tag", 4), ("values-dots", 7)];
         assert_eq!(values_mistakes(text, &[]), expected);

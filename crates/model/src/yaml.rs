@@ -1,4 +1,4 @@
-//! The only place that knows the YAML library: text in, raw types with positions out, errors as problems.
+//! The wrapper of the YAML library: parses text into raw types with positions, and converts errors into problems.
 //!
 //! Library errors are mapped individually instead of printed, because their messages may quote a value from the file,
 //! which may be a password.
@@ -19,7 +19,7 @@ pub(crate) const MAX_BYTES: usize = 8 * 1024 * 1024;
 /// A key that is parsed only so that it can be refused with a specific message. It is never suggested.
 const NOT_OFFERED: &str = "password";
 
-/// The expectation by which an empty list of engine images is recognised among the library's errors.
+/// The `expected` text that identifies an empty list of engine images among the library's errors.
 pub(crate) const AT_LEAST_ONE_IMAGE: &str = "at least one engine image";
 
 /// A value with its position.
@@ -100,7 +100,7 @@ pub(crate) fn read_foreign<'de, T: Deserialize<'de>>(text: &'de str) -> Result<T
         .map_err(|e| problem(&e, text).span.line as usize)
 }
 
-/// Reads the documents of another tool's file that are not empty. A repeated key is refused.
+/// Reads the non-empty documents of another tool's file. A duplicate key is an error.
 pub(crate) fn read_foreign_documents<'de, T: Deserialize<'de>>(text: &'de str) -> Result<Vec<T>, Problem> {
     serde_saphyr::from_multiple_with_options(text, foreign_options(DuplicateKeyPolicy::Error))
         .map_err(|e| problem(&e, text))
@@ -130,7 +130,7 @@ fn options() -> serde_saphyr::Options {
         budget: serde_saphyr::budget! {
             max_depth: 32,
             max_documents: 2,
-            // Ten thousand hosts, and some more.
+            // Enough for ten thousand hosts.
             max_events: 600_000,
             max_nodes: 300_000,
             max_aliases: 1_000,
@@ -170,15 +170,15 @@ pub(crate) fn number(count: usize) -> u32 {
 
 /// The position of an error. Scanner errors have only a line and a column, so their offset is computed.
 fn place(location: &Location, text: &str) -> Span {
-    let place = span(location);
+    let position = span(location);
     if *location == Location::UNKNOWN || location.span().byte_offset().is_some() {
-        return place;
+        return position;
     }
     let mut lines = text.split_inclusive('\n');
-    let before: usize = lines.by_ref().take(place.line as usize - 1).map(str::len).sum();
+    let before: usize = lines.by_ref().take(position.line as usize - 1).map(str::len).sum();
     let line = lines.next().unwrap_or_default().trim_end_matches(['\n', '\r']);
-    let inside = line.char_indices().nth(place.column as usize - 1).map_or(line.len(), |(at, _)| at);
-    Span { offset: before + inside, len: 0, ..place }
+    let inside = line.char_indices().nth(position.column as usize - 1).map_or(line.len(), |(at, _)| at);
+    Span { offset: before + inside, len: 0, ..position }
 }
 
 fn problem(error: &Error, text: &str) -> Problem {
@@ -224,27 +224,27 @@ fn problem(error: &Error, text: &str) -> Problem {
 }
 
 /// The problem for an unknown key, given the keys that are valid at this position.
-pub(crate) fn unknown_key<'e>(key: &str, expected: impl Iterator<Item = &'e str>, place: Span) -> Problem {
+pub(crate) fn unknown_key<'e>(key: &str, expected: impl Iterator<Item = &'e str>, span: Span) -> Problem {
     if ["password", "passwd", "pass", "pwd", "passphrase"].contains(&key.to_ascii_lowercase().as_str()) {
-        return codes::PLAIN_PASSWORD.at(place).arg("key", key);
+        return codes::PLAIN_PASSWORD.at(span).arg("key", key);
     }
-    let offered: Vec<&str> = expected.filter(|e| *e != NOT_OFFERED).collect();
-    let in_service = offered.contains(&"healthcheck") || offered.contains(&"start_period");
+    let valid_keys: Vec<&str> = expected.filter(|e| *e != NOT_OFFERED).collect();
+    let in_service = valid_keys.contains(&"healthcheck") || valid_keys.contains(&"start_period");
     if let Some(advice) = suggest::compose_advice(key).filter(|_| in_service) {
-        return codes::COMPOSE_KEY.at(place).arg("key", key).arg("advice", advice);
+        return codes::COMPOSE_KEY.at(span).arg("key", key).arg("advice", advice);
     }
-    let nearest = suggest::nearest(key, offered.iter().copied());
+    let nearest = suggest::nearest(key, valid_keys.iter().copied());
     let mut problem = codes::UNKNOWN_KEY
-        .at(place)
+        .at(span)
         .arg("key", key)
-        .arg("nearest", nearest.unwrap_or(if offered.is_empty() { "empty" } else { "none" }));
+        .arg("nearest", nearest.unwrap_or(if valid_keys.is_empty() { "empty" } else { "none" }));
     // Bypass `arg`, which truncates: this list does not come from the file.
-    problem.args.insert("expected", offered.join(", "));
+    problem.args.insert("expected", valid_keys.join(", "));
     problem
 }
 
 /// Reduces the type that the library expected to a keyword that the messages can translate.
-fn wrong_type(expected: &str, place: Span, text: &str) -> Problem {
+fn wrong_type(expected: &str, span: Span, text: &str) -> Problem {
     let expected = expected.to_ascii_lowercase();
     let has = |words: &[&str]| words.iter().any(|w| expected.contains(w));
     let kind = if has(&["mapping", "map", "struct", "secretsource"]) {
@@ -260,10 +260,10 @@ fn wrong_type(expected: &str, place: Span, text: &str) -> Problem {
     } else {
         "other"
     };
-    let written = text.get(place.offset..place.offset + place.len).unwrap_or_default().trim();
-    let before = text.get(..place.offset).unwrap_or_default();
-    let meant = suggested_value(kind, written).unwrap_or_else(|| hint_for_key(kind, before).to_owned());
-    codes::WRONG_TYPE.at(place).arg("expected", kind).arg("meant", meant)
+    let written = text.get(span.offset..span.offset + span.len).unwrap_or_default().trim();
+    let before = text.get(..span.offset).unwrap_or_default();
+    let hint = suggested_value(kind, written).unwrap_or_else(|| hint_for_key(kind, before).to_owned());
+    codes::WRONG_TYPE.at(span).arg("expected", kind).arg("meant", hint)
 }
 
 /// Selects the hint for keys that other tools write in a different shape. `before` is the text up to the value.
@@ -284,9 +284,9 @@ fn hint_for_key(kind: &str, before: &str) -> &'static str {
 /// The corrected value, if it is unambiguous. Only list items and digits are repeated, because no secret belongs in a
 /// list or a number.
 fn suggested_value(kind: &str, written: &str) -> Option<String> {
-    let word = |w: &str| !w.is_empty() && w.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
+    let is_word = |w: &str| !w.is_empty() && w.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
     match kind {
-        "list" if written.split([',', ' ']).filter(|w| !w.is_empty()).all(word) && !written.is_empty() => {
+        "list" if written.split([',', ' ']).filter(|w| !w.is_empty()).all(is_word) && !written.is_empty() => {
             let words: Vec<&str> = written.split([',', ' ']).filter(|w| !w.is_empty()).collect();
             Some(format!("[{}]", words.join(", ")))
         }

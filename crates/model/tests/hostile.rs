@@ -1,4 +1,4 @@
-//! No input makes the parser panic, and every finding points into the text.
+//! No input makes the parser panic, and every problem's span lies within the text.
 
 use model::{Preset, mask_secrets, parse, preset};
 use proptest::prelude::*;
@@ -32,22 +32,22 @@ fn edits() -> impl Strategy<Value = Vec<Edit>> {
 fn apply(text: &str, edits: &[Edit]) -> String {
     let mut chars: Vec<char> = text.chars().collect();
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, clippy::cast_precision_loss)]
-    let place = |fraction: &f64, len: usize| (fraction * len as f64) as usize;
+    let index = |fraction: &f64, len: usize| (fraction * len as f64) as usize;
     for edit in edits {
         let len = chars.len();
         match edit {
             Edit::Insert(at, text) => {
-                let at = place(at, len);
+                let at = index(at, len);
                 chars.splice(at..at, text.chars());
             }
             Edit::Delete(at, n) => {
-                let at = place(at, len);
+                let at = index(at, len);
                 chars.drain(at..(at + n).min(len));
             }
             Edit::Copy(from, to, n) => {
-                let from = place(from, len);
+                let from = index(from, len);
                 let piece = chars[from..(from + n).min(len)].to_vec();
-                let to = place(to, len);
+                let to = index(to, len);
                 chars.splice(to..to, piece);
             }
         }
@@ -69,7 +69,7 @@ fn check(text: &str) -> Result<(), TestCaseError> {
     Ok(())
 }
 
-/// Between them they use every key.
+/// Together, these examples use every key.
 const EXAMPLES: [Result<Preset, &str>; 6] = [
     Ok(Preset::Single),
     Ok(Preset::ThreeNode),

@@ -1,4 +1,4 @@
-//! The example files: they parse, and mean what their comments say.
+//! The example files parse, and match their comments.
 
 use model::{
     Availability, BalancerKind, Capability, DatabaseMode, EndpointKind, PlatformKind, Preset, SecretSource,
@@ -38,7 +38,7 @@ fn only_the_comments_are_translated() {
 }
 
 #[test]
-fn three_nodes_get_their_defaults() {
+fn the_three_node_preset_gets_the_expected_defaults() {
     let c = cluster(preset(Preset::ThreeNode));
     let names = |hosts: Vec<&model::Host>| hosts.iter().map(|h| h.name.0.clone()).collect::<Vec<_>>().join(" ");
     assert_eq!(c.name, "demo");
@@ -65,7 +65,7 @@ fn three_nodes_get_their_defaults() {
 }
 
 #[test]
-fn five_nodes_split_the_roles() {
+fn the_five_node_preset_separates_control_and_database_hosts() {
     let c = cluster(preset(Preset::FiveNode));
     assert_eq!(c.etcd_members().len(), 3);
     assert_eq!(c.database_members().iter().map(|h| h.name.as_str()).collect::<Vec<_>>(), ["node3", "node4", "node5"]);
@@ -73,7 +73,7 @@ fn five_nodes_split_the_roles() {
 }
 
 #[test]
-fn everything_that_can_be_written_is_read() {
+fn a_file_with_many_optional_keys_parses_to_the_expected_values() {
     let c = cluster(
         r#"
 apiVersion: quorate.dev/v1alpha1
@@ -138,8 +138,8 @@ spec:
     assert_eq!(five.through, Some(BalancerKind::Lvs));
     assert!(matches!(&c.storage, Some(Storage::Nfs(server)) if server.host.as_str() == "c"));
     assert_eq!(c.platform.map(|p| p.kind), Some(PlatformKind::Rancher));
-    let place = ServicePlace::Hosts { hosts: vec!["a".into(), "c".into()], needs: 2 };
-    assert_eq!((&c.services[0].place, c.services[0].capability), (&place, Capability::Artifacts));
+    let placement = ServicePlace::Hosts { hosts: vec!["a".into(), "c".into()], needs: 2 };
+    assert_eq!((&c.services[0].place, c.services[0].capability), (&placement, Capability::Artifacts));
     assert_eq!(c.services[1].place, ServicePlace::External { address: "mail.example.com".into() });
     let availability = |mtbf_hours, mttr_hours| Some(Availability { mtbf_hours, mttr_hours });
     assert_eq!(cc.availability, availability(4380.0, 0.5));

@@ -1,4 +1,4 @@
-//! The JSON Schema for editors: everything described, nothing offered that would be refused.
+//! The JSON Schema describes every key, and lists no key that validation refuses.
 
 use serde_json::Value;
 
@@ -12,7 +12,7 @@ fn walk(path: &str, value: &Value, visit: &mut impl FnMut(&str, &Value)) {
 }
 
 #[test]
-fn every_key_is_described_and_no_mapping_is_open() {
+fn every_key_has_a_description_and_additional_properties_are_forbidden() {
     let schema = model::schema();
     let mut keys = 0;
     walk("", &schema, &mut |path, value| {
@@ -28,23 +28,23 @@ fn every_key_is_described_and_no_mapping_is_open() {
 }
 
 #[test]
-fn alternatives_and_roles_are_spelt_out() {
+fn the_schema_lists_all_alternatives_and_enum_values() {
     let schema = model::schema();
     assert_eq!(schema["properties"]["apiVersion"]["const"], "quorate.dev/v1alpha1");
-    for (what, alternatives) in [("Endpoint", 4), ("Database", 4), ("Storage", 3), ("Service", 3), ("Run", 3)] {
-        assert_eq!(schema["$defs"][what]["oneOf"].as_array().map(Vec::len), Some(alternatives), "{what}");
+    for (definition, alternatives) in [("Endpoint", 4), ("Database", 4), ("Storage", 3), ("Service", 3), ("Run", 3)] {
+        assert_eq!(schema["$defs"][definition]["oneOf"].as_array().map(Vec::len), Some(alternatives), "{definition}");
     }
     assert_eq!(schema["$defs"]["SecretSource"]["maxProperties"], 1);
     let roles = schema["$defs"]["Role"].to_string();
     for role in model::Role::ALL {
         assert!(roles.contains(role.word()), "{roles} lacks {}", role.word());
     }
-    let all = |words: &[&str], of: &str| {
-        let schema = schema["$defs"][of].to_string();
-        words.iter().for_each(|w| assert!(schema.contains(&format!("\"{w}\"")), "{schema} lacks {w}"));
+    let assert_lists = |values: &[&str], type_name: &str| {
+        let schema = schema["$defs"][type_name].to_string();
+        values.iter().for_each(|w| assert!(schema.contains(&format!("\"{w}\"")), "{schema} lacks {w}"));
     };
-    all(&model::PlatformKind::ALL.map(model::PlatformKind::word), "PlatformKind");
-    all(&model::Capability::OF_SERVICES.map(model::Capability::id), "Capability");
-    all(&model::Charset::ALL.map(model::Charset::word), "Charset");
-    all(&model::BalancerKind::ALL.map(model::BalancerKind::word), "Through");
+    assert_lists(&model::PlatformKind::ALL.map(model::PlatformKind::word), "PlatformKind");
+    assert_lists(&model::Capability::OF_SERVICES.map(model::Capability::id), "Capability");
+    assert_lists(&model::Charset::ALL.map(model::Charset::word), "Charset");
+    assert_lists(&model::BalancerKind::ALL.map(model::BalancerKind::word), "Through");
 }

@@ -45,15 +45,15 @@ fn texts(source: &str) -> BTreeMap<String, BTreeSet<String>> {
     texts
 }
 
-fn collect(pattern: &Pattern<&str>, into: &mut BTreeSet<String>) {
+fn collect(pattern: &Pattern<&str>, arguments: &mut BTreeSet<String>) {
     for element in &pattern.elements {
         if let PatternElement::Placeable { expression } = element {
             match expression {
-                Expression::Inline(inline) => variable(inline, into),
+                Expression::Inline(inline) => variable(inline, arguments),
                 Expression::Select { selector, variants } => {
-                    variable(selector, into);
+                    variable(selector, arguments);
                     for v in variants {
-                        collect(&v.value, into);
+                        collect(&v.value, arguments);
                     }
                 }
             }
@@ -61,9 +61,9 @@ fn collect(pattern: &Pattern<&str>, into: &mut BTreeSet<String>) {
     }
 }
 
-fn variable(expression: &InlineExpression<&str>, into: &mut BTreeSet<String>) {
+fn variable(expression: &InlineExpression<&str>, arguments: &mut BTreeSet<String>) {
     if let InlineExpression::VariableReference { id } = expression {
-        into.insert(id.name.to_owned());
+        arguments.insert(id.name.to_owned());
     }
 }
 
@@ -74,8 +74,8 @@ fn every_problem_is_explained_in_every_language() {
         for code in CODES {
             for part in ["", ".reason", ".hint"] {
                 let id = format!("problem-{}{part}", code.id);
-                let named = texts.remove(&id).unwrap_or_else(|| panic!("{language} lacks {id}"));
-                for argument in named {
+                let arguments = texts.remove(&id).unwrap_or_else(|| panic!("{language} lacks {id}"));
+                for argument in arguments {
                     assert!(code.args.contains(&argument.as_str()), "{language}: {id} names ${argument}");
                 }
             }

@@ -22,7 +22,7 @@ use rustls::{
 /// The application protocol (ALPN) by which an agent distinguishes a console from another agent.
 pub const CONSOLE_PROTOCOL: &[u8] = b"quorate-console";
 
-/// This host's clock, unless its own certificate proves it wrong: then the middle of that certificate's validity.
+/// This host's clock, or the midpoint of its certificate's validity period if the clock is outside that period.
 #[derive(Debug)]
 pub struct PlausibleTime(RangeInclusive<u64>);
 
@@ -42,7 +42,7 @@ impl TimeProvider for PlausibleTime {
     }
 }
 
-/// The console's side.
+/// The console's TLS client configuration.
 pub fn console_client(
     roots: RootCertStore,
     chain: Vec<CertificateDer<'static>>,
@@ -55,7 +55,7 @@ pub fn console_client(
     Ok(config)
 }
 
-/// The agent's side. It accepts server certificates whose common name starts with `prefix`.
+/// The agent's TLS server configuration. It accepts server certificates whose common name starts with `prefix`.
 pub fn server_for_consoles(
     roots: RootCertStore,
     prefix: &'static str,

@@ -1,10 +1,9 @@
-//! The cryptography behind every TLS connection.
+//! The rustls crypto provider of every TLS connection.
 
 use std::sync::Arc;
 
 use rustls::crypto::CryptoProvider;
 
-/// The provider for TLS configurations.
 #[expect(
     deprecated,
     reason = "ring lacks post-quantum algorithms, but it is what the SSH, SQL and certificate code uses"

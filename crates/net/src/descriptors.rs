@@ -2,7 +2,7 @@
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-/// The most that macOS grants.
+/// The maximum that macOS allows.
 const MAX_OPEN_FILES: u64 = 10_240;
 
 /// Raises this process's soft limit, which is usually 1,024 on Linux and 256 on macOS.

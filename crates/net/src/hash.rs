@@ -20,18 +20,21 @@ fn finish(hash: Context) -> Digest {
     Digest::new(bytes)
 }
 
-/// Reads to EOF, passes every chunk to `each`, and returns the digest and the size.
+/// Reads to EOF, passes every chunk to `on_chunk`, and returns the digest and the size.
 ///
 /// # Errors
-/// If the reader or `each` fails.
-pub fn digest_with(from: &mut dyn Read, each: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<(Digest, u64)> {
+/// If the reader or `on_chunk` fails.
+pub fn digest_with(
+    reader: &mut dyn Read,
+    on_chunk: &mut dyn FnMut(&[u8]) -> io::Result<()>,
+) -> io::Result<(Digest, u64)> {
     let (mut hash, mut size, mut buffer) = (Context::new(&SHA256), 0, vec![0; CHUNK_SIZE]);
     loop {
-        match from.read(&mut buffer) {
+        match reader.read(&mut buffer) {
             Ok(0) => return Ok((finish(hash), size)),
             Ok(count) => {
                 hash.update(&buffer[..count]);
-                each(&buffer[..count])?;
+                on_chunk(&buffer[..count])?;
                 size += count as u64;
             }
             Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
@@ -44,6 +47,6 @@ pub fn digest_with(from: &mut dyn Read, each: &mut dyn FnMut(&[u8]) -> io::Resul
 ///
 /// # Errors
 /// If the reader fails.
-pub fn digest_reader(from: &mut dyn Read) -> io::Result<(Digest, u64)> {
-    digest_with(from, &mut |_| Ok(()))
+pub fn digest_reader(reader: &mut dyn Read) -> io::Result<(Digest, u64)> {
+    digest_with(reader, &mut |_| Ok(()))
 }

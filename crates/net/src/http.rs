@@ -20,7 +20,7 @@ pub struct Get<'a> {
     /// The `Host` header.
     pub host: &'a str,
     pub path: &'a str,
-    /// For the whole request, from connecting to the end of the body.
+    /// The timeout of the whole request, from connecting to the end of the body.
     pub timeout: Duration,
     /// The body is truncated after this many bytes.
     pub max_body: usize,
@@ -62,12 +62,12 @@ fn classify(error: ureq::Error) -> io::Error {
 }
 
 /// A configuration for direct requests, which ignores proxy variables and follows no redirects.
-pub fn direct_config(limit: Duration) -> ConfigBuilder<AgentScope> {
+pub fn direct_config(timeout: Duration) -> ConfigBuilder<AgentScope> {
     ureq::Agent::config_builder()
         .proxy(None)
         .max_redirects(0)
         .http_status_as_error(false)
-        .timeout_global(Some(limit))
+        .timeout_global(Some(timeout))
         .input_buffer_size(BUFFER_BYTES)
         .output_buffer_size(BUFFER_BYTES)
         .user_agent("quorate")
@@ -116,14 +116,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_not_looked_up() {
-        let sought =
+    fn the_ip_literal_resolver_rejects_host_names() {
+        let resolve =
             |uri: &str| IpLiteralResolver.resolve(&uri.parse().unwrap(), &Config::default(), NextTimeout::default());
         for (uri, address) in [("http://10.0.0.1:80/a", "10.0.0.1:80"), ("https://[fd00::1]:2379/v3", "[fd00::1]:2379")]
         {
-            assert_eq!(sought(uri).unwrap()[..], [address.parse().unwrap()]);
+            assert_eq!(resolve(uri).unwrap()[..], [address.parse().unwrap()]);
         }
-        assert!(matches!(sought("http://localhost:80/"), Err(ureq::Error::HostNotFound)));
+        assert!(matches!(resolve("http://localhost:80/"), Err(ureq::Error::HostNotFound)));
     }
 
     /// The result of a request to a server that sends `answer`, and then one more byte every 20 ms if it `trickles`.

@@ -24,46 +24,43 @@ pub struct Api {
 /// A response's status and body.
 pub type RawResponse = (u16, String);
 
-fn mtls_config(authority: &[u8], identity: &[u8], limit: Duration) -> Result<ureq::config::Config, Note> {
+fn mtls_config(ca_pem: &[u8], identity: &[u8], timeout: Duration) -> Result<ureq::config::Config, Note> {
     let read = || {
-        let (roots, chain) = (mtls::certificates(authority)?, mtls::certificates(identity)?);
-        Ok(mtls::client_config(&roots, &chain, mtls::private_key(identity)?, limit))
+        let (roots, chain) = (mtls::certificates(ca_pem)?, mtls::certificates(identity)?);
+        Ok(mtls::client_config(&roots, &chain, mtls::private_key(identity)?, timeout))
     };
     read().map_err(|error: String| Note::new("kubernetes-certificate").with("error", error))
 }
 
 impl Api {
-    /// `identity` is a PEM certificate with its key. `limit` is the timeout of each request.
+    /// `identity` is a PEM certificate with its key. `timeout` is the timeout of each request.
     ///
     /// # Errors
     /// If a certificate or the key cannot be parsed.
-    pub fn new(address: SocketAddr, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
-        Ok(Self { agent: http::client(mtls_config(authority, identity, limit)?), address: address.to_string() })
+    pub fn new(address: SocketAddr, ca_pem: &[u8], identity: &[u8], timeout: Duration) -> Result<Self, Note> {
+        Ok(Self { agent: http::client(mtls_config(ca_pem, identity, timeout)?), address: address.to_string() })
     }
 
     /// Like [`Self::new`], for a `HOST:PORT` whose host may be a name.
-    pub fn by_name(endpoint: &str, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
-        Ok(Self {
-            agent: web::resolving_client(mtls_config(authority, identity, limit)?),
-            address: endpoint.to_owned(),
-        })
+    pub fn by_name(endpoint: &str, ca_pem: &[u8], identity: &[u8], timeout: Duration) -> Result<Self, Note> {
+        Ok(Self { agent: web::resolving_client(mtls_config(ca_pem, identity, timeout)?), address: endpoint.to_owned() })
     }
 
     /// A client without a certificate, which may only check readiness.
-    pub fn anonymous(address: SocketAddr, authority: &[u8], limit: Duration) -> Self {
-        let agent = http::client(http::direct_config(limit).tls_config(web::tls_config_with_roots(authority)).build());
+    pub fn anonymous(address: SocketAddr, ca_pem: &[u8], timeout: Duration) -> Self {
+        let agent = http::client(http::direct_config(timeout).tls_config(web::tls_config_with_roots(ca_pem)).build());
         Self { agent, address: address.to_string() }
     }
 
     pub fn send(&self, method: &str, path: &str, body: Option<(&str, &Value)>) -> Result<RawResponse, ureq::Error> {
         let request = Request::builder().method(method).uri(format!("https://{}{path}", self.address));
-        let mut answer = match body {
+        let mut response = match body {
             Some((kind, value)) => {
                 self.agent.run(request.header("content-type", format!("application/{kind}")).body(value.to_string())?)
             }
             None => self.agent.run(request.body(())?),
         }?;
-        Ok((answer.status().as_u16(), answer.body_mut().with_config().limit(MAX_BODY).read_to_string()?))
+        Ok((response.status().as_u16(), response.body_mut().with_config().limit(MAX_BODY).read_to_string()?))
     }
 
     pub fn unreachable_error(&self, error: &ureq::Error) -> Note {
@@ -105,24 +102,24 @@ impl Api {
         self.list_as(path, |item| item)
     }
 
-    /// Lists objects page by page, and reduces each one with `keep`.
-    pub fn list_as(&self, path: &str, keep: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
-        self.list_in_pages(path, PAGE_ITEMS, keep)
+    /// Lists objects page by page, and passes each one through `reduce`.
+    pub fn list_as(&self, path: &str, reduce: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
+        self.list_in_pages(path, PAGE_ITEMS, reduce)
     }
 
-    /// Like [`Self::list_as`], with `size` objects per page.
-    pub fn list_in_pages(&self, path: &str, size: usize, keep: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
-        let (mut all, mut from) = (Vec::new(), String::new());
+    /// Like [`Self::list_reduced`], with `size` objects per page.
+    pub fn list_in_pages(&self, path: &str, size: usize, reduce: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
+        let (mut all, mut continue_token) = (Vec::new(), String::new());
         loop {
-            let sign = if path.contains('?') { '&' } else { '?' };
-            let Some(mut page) = self.get(&format!("{path}{sign}limit={size}&continue={from}"))? else {
+            let separator = if path.contains('?') { '&' } else { '?' };
+            let Some(mut page) = self.get(&format!("{path}{separator}limit={size}&continue={continue_token}"))? else {
                 return Ok(all);
             };
             if let Some(Value::Array(items)) = page.get_mut("items").map(Value::take) {
-                all.extend(items.into_iter().map(keep));
+                all.extend(items.into_iter().map(reduce));
             }
             match page["metadata"]["continue"].as_str().filter(|token| !token.is_empty()) {
-                Some(token) => token.clone_into(&mut from),
+                Some(token) => token.clone_into(&mut continue_token),
                 None => return Ok(all),
             }
         }
@@ -142,7 +139,7 @@ impl Api {
         self.request("PATCH", &path, Some(("apply-patch+yaml", object)), &[]).map(drop)
     }
 
-    /// Writes a text into a ConfigMap of Quorate's in `kube-system`.
+    /// Writes a text into one of Quorate's ConfigMaps in `kube-system`.
     ///
     /// # Errors
     /// If the API server does not acknowledge the write.

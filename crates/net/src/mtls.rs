@@ -7,22 +7,21 @@ use ureq::tls::{Certificate, ClientCert, PemItem, PrivateKey, RootCerts, TlsConf
 
 use crate::http;
 
-/// A client that authenticates with `chain` and `key`, and trusts only `roots`. `limit` is the default timeout of a
-/// request.
+/// A client that authenticates with `chain` and `key`, and trusts only `roots`. `timeout` is the default per request.
 pub fn connect(
     roots: &[Certificate<'static>],
     chain: &[Certificate<'static>],
     key: PrivateKey<'static>,
-    limit: Duration,
+    timeout: Duration,
 ) -> ureq::Agent {
-    http::client(client_config(roots, chain, key, limit))
+    http::client(client_config(roots, chain, key, timeout))
 }
 
 pub(crate) fn client_config(
     roots: &[Certificate<'static>],
     chain: &[Certificate<'static>],
     key: PrivateKey<'static>,
-    limit: Duration,
+    timeout: Duration,
 ) -> ureq::config::Config {
     let tls = TlsConfig::builder()
         .provider(TlsProvider::Rustls)
@@ -31,7 +30,7 @@ pub(crate) fn client_config(
         .client_cert(Some(ClientCert::new_with_certs(chain, key)))
         .build();
     // etcd recognizes a gateway request by its `Accept` header, and logs a warning for each one.
-    http::direct_config(limit).tls_config(tls).accept(AutoHeaderValue::None).build()
+    http::direct_config(timeout).tls_config(tls).accept(AutoHeaderValue::None).build()
 }
 
 /// Parses all certificates in PEM data. Fails if there is none.
@@ -45,7 +44,6 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<Certificate<'static>>, String> {
     if found.is_empty() { Err("holds no certificate".to_owned()) } else { Ok(found) }
 }
 
-/// Parses a PEM private key.
 pub fn private_key(pem: &[u8]) -> Result<PrivateKey<'static>, String> {
     PrivateKey::from_pem(pem).map_err(|e| e.to_string())
 }

@@ -8,7 +8,7 @@ use wire::{Architecture, Note, code};
 
 pub const INDEX: &str = "application/vnd.oci.image.index.v1+json";
 pub const MANIFEST: &str = "application/vnd.oci.image.manifest.v1+json";
-/// The configuration of the manifest whose layers are a bundle's files.
+/// The config media type of the manifest whose layers are a bundle's files.
 pub const FILES: &str = "application/vnd.quorate.files.v1+json";
 /// Annotations: an image's name in a layout, and a file's path.
 pub const NAME: &str = "org.opencontainers.image.ref.name";
@@ -99,9 +99,11 @@ pub fn platform(written: &str) -> String {
 }
 
 /// The error for an image that lacks the wanted platforms.
-pub fn missing_platform_error<'p>(wanted: &[String], has: impl Iterator<Item = &'p Platform>) -> Note {
-    let has: BTreeSet<_> = has.map(Platform::to_string).filter(|name| name != "unknown/unknown").collect();
-    Note::new("bundle-no-platform").with("platforms", wanted.join(", ")).with("has", Vec::from_iter(has).join(", "))
+pub fn missing_platform_error<'p>(wanted: &[String], available: impl Iterator<Item = &'p Platform>) -> Note {
+    let available: BTreeSet<_> = available.map(Platform::to_string).filter(|name| name != "unknown/unknown").collect();
+    Note::new("bundle-no-platform")
+        .with("platforms", wanted.join(", "))
+        .with("has", Vec::from_iter(available).join(", "))
 }
 
 impl Manifest {
@@ -117,10 +119,10 @@ impl Manifest {
 
     /// Parses a manifest. Refuses foreign layers, whose URLs would send a client to another server.
     pub fn read(bytes: &[u8]) -> Result<Self, Note> {
-        let unknown = |error: String| Note::new("bundle-manifest").with("error", error);
-        let manifest: Self = serde_json::from_slice(bytes).map_err(|error| unknown(error.to_string()))?;
+        let invalid = |error: String| Note::new("bundle-manifest").with("error", error);
+        let manifest: Self = serde_json::from_slice(bytes).map_err(|error| invalid(error.to_string()))?;
         if manifest.schema_version != 2 || manifest.config.is_some() == manifest.manifests.is_some() {
-            return Err(unknown(format!("schemaVersion {}", manifest.schema_version)));
+            return Err(invalid(format!("schemaVersion {}", manifest.schema_version)));
         }
         let all = manifest.blobs().chain(manifest.manifests.iter().flatten());
         let foreign = all.filter_map(|descriptor| descriptor.urls.as_ref()?.first()).next().cloned();

@@ -21,14 +21,14 @@ pub enum Handshake {
 }
 
 /// Probes all addresses in parallel; `true` means that the port is open.
-pub fn probe_ports(addresses: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
+pub fn probe_ports(addresses: &BTreeSet<SocketAddr>, timeout: Duration) -> BTreeMap<SocketAddr, bool> {
     // After a local error, all ports count as closed.
-    let mut results = handshakes(&Vec::from_iter(addresses.iter().copied()), limit).unwrap_or_default().into_iter();
+    let mut results = handshakes(&Vec::from_iter(addresses.iter().copied()), timeout).unwrap_or_default().into_iter();
     addresses.iter().map(|address| (*address, results.next() == Some(Handshake::Accepted))).collect()
 }
 
-/// Makes one attempt for each entry, in parallel. With a limit under a second, the kernel repeats no packet.
-pub fn handshakes(targets: &[SocketAddr], limit: Duration) -> io::Result<Vec<Handshake>> {
+/// Makes one attempt for each entry, in parallel. With a timeout under a second, the kernel does not retransmit.
+pub fn handshakes(targets: &[SocketAddr], timeout: Duration) -> io::Result<Vec<Handshake>> {
     let mut results = vec![Handshake::Unanswered; targets.len()];
     let (mut poll, mut events, mut waiting) = (Poll::new()?, Events::with_capacity(targets.len()), BTreeMap::new());
     for (index, (target, result)) in targets.iter().zip(&mut results).enumerate() {
@@ -36,15 +36,15 @@ pub fn handshakes(targets: &[SocketAddr], limit: Duration) -> io::Result<Vec<Han
         poll.registry().register(&mut socket, Token(index), Interest::WRITABLE)?;
         waiting.insert(Token(index), (result, socket));
     }
-    let (deadline, mut expired) = (Instant::now() + limit, false);
-    // A process that was paused or starved must not conclude that its peers are down, so the last poll follows the deadline.
+    let (deadline, mut expired) = (Instant::now() + timeout, false);
+    // Poll once more after the deadline, so that a paused or starved process does not consider its peers down.
     while !waiting.is_empty() && !expired {
-        let left = deadline.saturating_duration_since(Instant::now());
-        match poll.poll(&mut events, Some(left)) {
+        let remaining = deadline.saturating_duration_since(Instant::now());
+        match poll.poll(&mut events, Some(remaining)) {
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             other => other?,
         }
-        expired = left.is_zero();
+        expired = remaining.is_zero();
         for (result, socket) in events.iter().filter_map(|event| waiting.remove(&event.token())) {
             *result = match socket.take_error()?.map(|error| error.kind()) {
                 None => Handshake::Accepted,
@@ -56,7 +56,7 @@ pub fn handshakes(targets: &[SocketAddr], limit: Duration) -> io::Result<Vec<Han
     Ok(results)
 }
 
-/// Only Linux can hold back the end of the handshake. The operator's machine probes too rarely for that to matter.
+/// Only Linux can withhold the final ACK. The operator's machine probes too rarely for that to matter.
 #[cfg(not(target_os = "linux"))]
 fn start_connect(address: SocketAddr) -> io::Result<TcpStream> {
     TcpStream::connect(address)
@@ -100,8 +100,8 @@ mod tests {
 
     #[test]
     fn an_empty_set_returns_immediately() {
-        let since = Instant::now();
+        let start = Instant::now();
         assert!(probe_ports(&BTreeSet::new(), Duration::from_secs(5)).is_empty());
-        assert!(since.elapsed() < Duration::from_secs(1));
+        assert!(start.elapsed() < Duration::from_secs(1));
     }
 }

@@ -44,9 +44,9 @@ impl Client {
     /// The `Accept` header of registry clients.
     pub const ACCEPT: &str = MANIFEST_MEDIA_TYPES;
 
-    /// `limit` is the timeout of each request, including the response body.
-    pub fn new(service: &Service, address: IpAddr, authority: &[u8], limit: Duration) -> Self {
-        let config = direct_config(limit).tls_config(web::tls_config_with_roots(authority)).build();
+    /// `timeout` is the timeout of each request, including the response body.
+    pub fn new(service: &Service, address: IpAddr, ca_pem: &[u8], timeout: Duration) -> Self {
+        let config = direct_config(timeout).tls_config(web::tls_config_with_roots(ca_pem)).build();
         Self { agent: client_at(SocketAddr::new(address, service.port), config), service: service.clone(), address }
     }
 
@@ -58,8 +58,8 @@ impl Client {
         self.with_location(Note::new(UNREACHABLE_CODE), path).with("error", error)
     }
 
-    fn status_error(&self, path: &str, answer: &Response<Body>) -> Note {
-        self.with_location(Note::new(code::BOOTSTRAP_STATUS), path).with("status", answer.status().as_u16())
+    fn status_error(&self, path: &str, response: &Response<Body>) -> Note {
+        self.with_location(Note::new(code::BOOTSTRAP_STATUS), path).with("status", response.status().as_u16())
     }
 
     fn get(&self, path: &str, range: Option<(u64, u64)>) -> Result<Response<Body>, Note> {
@@ -81,12 +81,12 @@ impl Client {
 
     /// `None` for status 404.
     fn body(&self, path: &str, range: Option<(u64, u64)>) -> Result<Option<Vec<u8>>, Note> {
-        let mut answer = self.get(path, range)?;
-        let body = answer.body_mut().with_config().limit(MAX_MANIFEST_BYTES).read_to_vec();
-        match answer.status().as_u16() {
+        let mut response = self.get(path, range)?;
+        let body = response.body_mut().with_config().limit(MAX_MANIFEST_BYTES).read_to_vec();
+        match response.status().as_u16() {
             200 | 206 => body.map(Some).map_err(|error| self.unreachable_error(path, web::redact_error(error))),
             404 => Ok(None),
-            _ => Err(self.status_error(path, &answer)),
+            _ => Err(self.status_error(path, &response)),
         }
     }
 
@@ -137,32 +137,32 @@ impl Client {
     /// The file that lists the host's uploads, if it has one.
     pub fn upload_list(&self) -> Result<Option<Vec<u8>>, Note> {
         let path = format!("quorate/{UPLOADS}");
-        let mut answer = self.get(&path, None)?;
-        match answer.status().as_u16() {
+        let mut response = self.get(&path, None)?;
+        match response.status().as_u16() {
             200 => {
-                let list = answer.body_mut().with_config().limit(MAX_INDEX_BYTES).read_to_vec();
+                let list = response.body_mut().with_config().limit(MAX_INDEX_BYTES).read_to_vec();
                 list.map(Some).map_err(|error| self.request_error(&path, error))
             }
             404 => Ok(None),
-            _ => Err(self.status_error(&path, &answer)),
+            _ => Err(self.status_error(&path, &response)),
         }
     }
 
     /// Asks the peer to copy uploads from this host. Returns the response's status and body.
-    pub fn offer(&self, news: &Uploads, token: &str) -> Result<(u16, String), Note> {
+    pub fn offer(&self, uploads: &Uploads, token: &str) -> Result<(u16, String), Note> {
         let request = self.agent.post(format!("https://{}{}", self.service, OFFER));
         let request = request.header("authorization", format!("Bearer {token}"));
-        let mut answer = request.send_json(news).map_err(|error| self.request_error(&OFFER[1..], error))?;
-        Ok((answer.status().as_u16(), answer.body_mut().read_to_string().unwrap_or_default()))
+        let mut response = request.send_json(uploads).map_err(|error| self.request_error(&OFFER[1..], error))?;
+        Ok((response.status().as_u16(), response.body_mut().read_to_string().unwrap_or_default()))
     }
 
     /// Reads an inclusive byte range of a blob.
     pub fn blob(&self, digest: &Digest, range: (u64, u64)) -> Result<impl Read + use<>, Note> {
         let path = format!("quorate/blobs/{}", digest.blob_path());
-        let answer = self.get(&path, Some(range))?;
-        if answer.status() != 206 {
-            return Err(self.status_error(&path, &answer));
+        let response = self.get(&path, Some(range))?;
+        if response.status() != 206 {
+            return Err(self.status_error(&path, &response));
         }
-        Ok(answer.into_body().into_reader())
+        Ok(response.into_body().into_reader())
     }
 }

@@ -11,22 +11,22 @@ use crate::Error;
 use crate::promql::{INSTANCE, Metrics, Vector};
 use crate::rules::{Rule, RuleSet};
 
-/// Seconds that an outage must last: longer than a failover, during which no member counts as working.
+/// Seconds before an outage is reported: longer than a failover, during which no member counts as working.
 const OUTAGE_S: u64 = 15;
-/// Seconds that a less severe alarm must last: longer than a reboot.
+/// Seconds before a less severe alarm is reported: longer than a reboot.
 const REBOOT_S: u64 = 60;
 /// The maximum number of hosts that one line lists.
 const MAX_LISTED_HOSTS: usize = 20;
 const IN_MAINTENANCE: &str = "QuorateHostInMaintenance";
 const PROBE_OK: &str = "quorate_probe_ok";
 
-/// Watches that mean that clients are not served.
+/// Reading alerts that mean that clients are not served.
 const OUTAGES: [&str; 2] = [code::REPLICATION_NO_PRIMARY, "service-inactive"];
-/// Watches on daemons that `apply` restarts, adds and removes without affecting clients.
+/// Reading alerts on daemons that `apply` restarts, adds and removes without affecting clients.
 const AUXILIARY: [&str; 2] = ["notify-down", "watchdog-down"];
-/// Watches for which `status` prints a remark and stays healthy.
+/// Reading alerts for which `status` prints a remark but still reports a healthy cluster.
 const ADVISORIES: [&str; 3] = ["certificate", "alone", "standby"];
-/// Watches that fire whenever their member or its group is down.
+/// Reading alerts that fire whenever their member or its group is down.
 const OUTAGE_SYMPTOMS: [&str; 8] =
     ["not-primary", "not-ready", "not-synced", "canary", "paused", "no-primary", "not-following", "warning"];
 
@@ -41,8 +41,8 @@ pub enum Severity {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alarm {
     pub severity: Severity,
-    /// Seconds after which it causes a message. `None` if it is expected or another alarm reports its cause; it then only
-    /// prevents the all-clear.
+    /// Seconds after which it causes a notification. `None` if it is expected or another alarm reports its cause; it
+    /// then only delays the recovery notification.
     pub hold_s: Option<u64>,
     /// Its line in a message, unless another line covers it.
     note: Option<Note>,
@@ -60,14 +60,14 @@ impl Alarm {
 /// Keyed by alarm name.
 pub type Alarms = BTreeMap<String, Alarm>;
 
-/// All alerts of a cluster.
+/// Evaluates all alerts of a cluster.
 pub struct Evaluator<'c> {
     cluster: &'c Cluster,
     rules: RuleSet,
-    /// The outage conditions that have been false at least once. While a change is applied, the others belong to something
-    /// that is being deployed and has no clients yet.
+    /// The outage conditions that have been false at least once. While a change is applied, any other condition belongs
+    /// to a component or port that is being deployed and has no clients yet.
     pub established: BTreeSet<String>,
-    /// The alarms whose subjects the next configuration removes.
+    /// The alarms of members and ports that the next configuration removes.
     retired: BTreeSet<String>,
 }
 
@@ -237,13 +237,14 @@ impl Round<'_> {
             let installed = || 2 * endpoint.ports.iter().filter(worked).count() > endpoint.ports.len();
             endpoint.ports_by == Owner::Quorate || (worked(&&address.port) && installed())
         };
-        for place in components::published(self.cluster).into_iter().filter(expected) {
-            let tried = metrics.values(PROBE_OK, &[("name", place.probe.name.as_str())]);
-            let (name, reached) = (port_alarm_name(&place), tried.iter().any(|ok| *ok > 0.0));
+        for published in components::published(self.cluster).into_iter().filter(expected) {
+            let results = metrics.values(PROBE_OK, &[("name", published.probe.name.as_str())]);
+            let (name, reached) = (port_alarm_name(&published), results.iter().any(|ok| *ok > 0.0));
             let deploying = self.track(name.clone(), !reached);
-            if !reached && !tried.is_empty() {
-                let note =
-                    Note::new("event-unreached").with("endpoint", &place.endpoint.name).with("address", &place.address);
+            if !reached && !results.is_empty() {
+                let note = Note::new("event-unreached")
+                    .with("endpoint", &published.endpoint.name)
+                    .with("address", &published.address);
                 let alarm =
                     Alarm { severity: Severity::Outage, hold_s: Some(OUTAGE_S), note: Some(note), listed: None };
                 self.raise(name, alarm, deploying);

@@ -28,33 +28,33 @@ fn evaluate(cluster: &Cluster, hosts: &[&str]) -> Alarms {
     Evaluator::new(cluster, BTreeSet::new()).unwrap().alarms(&scrape(cluster, hosts), false)
 }
 
-/// The alarms of three hosts, of which `answer` respond. Galera and etcd work if they have a quorum.
-fn with_responding(answer: usize, more: &str) -> Alarms {
-    let text = probe("etcd", answer > 1) + &probe("galera", answer > 1) + more;
-    evaluate(&cluster(""), &vec![text.as_str(); answer])
+/// The alarms of three hosts, of which `responding` respond. Galera and etcd work if they have a quorum.
+fn with_responding(responding: usize, more: &str) -> Alarms {
+    let text = probe("etcd", responding > 1) + &probe("galera", responding > 1) + more;
+    evaluate(&cluster(""), &vec![text.as_str(); responding])
 }
 
 fn worst(alarms: &Alarms) -> Option<Severity> {
     alarms.values().map(|alarm| alarm.severity).max()
 }
 
-/// The seconds at which a notification is due, given the alarms from each second on.
-fn notification_times(course: &[(u64, &Alarms)]) -> Vec<u64> {
+/// The seconds at which a notification is due. Each entry of `timeline` has a start time and the alarms from then on.
+fn notification_times(timeline: &[(u64, &Alarms)]) -> Vec<u64> {
     let (mut debouncer, mut notified, none) = (Debouncer::default(), BTreeSet::new(), Alarms::new());
     let should_notify = |second: &u64| {
-        let alarms = course.iter().rfind(|(from, _)| from <= second).map_or(&none, |(_, alarms)| *alarms);
-        let news = debouncer.should_notify(alarms, &notified, *second);
-        if news {
+        let alarms = timeline.iter().rfind(|(from, _)| from <= second).map_or(&none, |(_, alarms)| *alarms);
+        let is_due = debouncer.should_notify(alarms, &notified, *second);
+        if is_due {
             notified = alarms.keys().cloned().collect();
         }
-        news
+        is_due
     };
     (0..1000).filter(should_notify).collect()
 }
 
 #[test]
 fn a_failure_and_its_recovery_each_notify_once() {
-    let [one, two, three] = &[1, 2, 3].map(|answer| with_responding(answer, ""));
+    let [one, two, three] = &[1, 2, 3].map(|responding| with_responding(responding, ""));
     assert_eq!(notification_times(&[(100, one)]), [115], "two of three at once (RA16-11)");
     assert_eq!(notification_times(&[(100, one), (500, two), (510, three)]), [115, 540]);
     assert_eq!(notification_times(&[(100, two), (600, one)]), [160, 615], "one, and later another");
@@ -71,8 +71,9 @@ fn a_failure_and_its_recovery_each_notify_once() {
 }
 
 #[test]
-fn a_dead_host_is_one_finding() {
-    let codes = |answer| lines(&with_responding(answer, "")).into_iter().map(|note| note.code).collect::<Vec<_>>();
+fn a_dead_host_is_reported_once_without_its_symptoms() {
+    let codes =
+        |responding| lines(&with_responding(responding, "")).into_iter().map(|note| note.code).collect::<Vec<_>>();
     assert_eq!(codes(2), ["event-silent", "event-no-margin", "event-advice"]);
     assert_eq!(codes(1), ["event-silent", "alert-lost", "alert-lost", "event-no-margin", "event-advice"]);
     assert_eq!(codes(3), [""; 0]);
@@ -80,7 +81,7 @@ fn a_dead_host_is_one_finding() {
 }
 
 #[test]
-fn a_stopped_member_is_one_finding() {
+fn a_stopped_member_is_reported_in_one_line() {
     let stopped = probe("galera", false) + "quorate_galera_ready 0\n";
     let lines = lines(&evaluate(&cluster(""), &["", "", &stopped]));
     assert_eq!(lines.into_iter().map(|note| note.code).collect::<Vec<_>>(), ["alert-no-margin", "event-advice"]);
@@ -139,13 +140,13 @@ fn each_filling_disk_is_reported_also_during_an_outage() {
 }
 
 #[test]
-fn an_expiring_certificate_is_a_warning() {
+fn an_expiring_certificate_is_an_advisory() {
     let expiring = with_responding(3, "quorate_certificate_seconds_left{component=\"identity\"} 86400\n");
     assert_eq!((worst(&expiring), notification_times(&[(0, &expiring)])), (Some(Severity::Advisory), vec![60]));
 }
 
 #[test]
-fn there_is_no_all_clear_while_a_brick_heals_or_a_probe_warns() {
+fn a_healing_brick_or_a_probe_warning_keeps_the_cluster_degraded() {
     for text in ["quorate_storage_unhealed_files 377", "quorate_probe_warning{component=\"backup\",code=\"x\"} 1"] {
         assert_eq!(worst(&evaluate(&cluster(STORAGE), &[text, "", ""])), Some(Severity::Degraded), "{text}");
     }
@@ -172,7 +173,7 @@ fn a_component_is_not_down_while_it_is_first_deployed() {
 }
 
 #[test]
-fn backups_that_stop_are_no_outage() {
+fn lost_backups_degrade_the_cluster_but_are_not_an_outage() {
     let backup = "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:";
     let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("    schemas:", backup)).unwrap();
     let alarms = evaluate(&cluster, &[]);
@@ -192,7 +193,7 @@ fn a_port_that_no_host_reaches_is_an_outage() {
 #[test]
 fn a_platform_port_alerts_only_after_it_has_listened() {
     let cluster = model::parse(include_str!("../../../examples/cloudpods-3.yaml")).unwrap();
-    let missed = |awaited: &[u16]| {
+    let is_reported = |awaited: &[u16]| {
         let line = |metric: &str, port: &u16| {
             format!("quorate_probe_{metric}{{component=\"listeners\",name=\"listens-platform-{port}\"}} 1\n")
         };
@@ -202,12 +203,12 @@ fn a_platform_port_alerts_only_after_it_has_listened() {
         );
         evaluate(&cluster, &[&text]).contains_key("QuorateUnreached:10.88.0.100:80")
     };
-    assert!(missed(&[]) && missed(&[443]));
-    assert!(!missed(&[80]) && !missed(&[443, 6443]), "not installed yet; an unrelated process");
+    assert!(is_reported(&[]) && is_reported(&[443]));
+    assert!(!is_reported(&[80]) && !is_reported(&[443, 6443]), "not installed yet; an unrelated process");
 }
 
 #[test]
-fn a_recovery_during_maintenance_names_the_host() {
+fn a_recovery_during_maintenance_lists_the_host_in_maintenance() {
     let maintenance = probe("vip", false) + "quorate_maintenance{host=\"node3\"} 1\n";
     let during = |first: &str| evaluate(&cluster(""), &[first, "", &maintenance]);
     let (broken, repaired) = (during(&probe("etcd", false)), during(""));
@@ -222,14 +223,14 @@ fn a_recovery_during_maintenance_names_the_host() {
 }
 
 #[test]
-fn a_symptom_without_a_cause_is_named() {
+fn a_symptom_without_a_cause_is_listed_by_its_alert_name() {
     let symptom = Alarm { severity: Severity::Degraded, hold_s: None, note: None, listed: None };
     let alarms = Alarms::from([("QuorateVipUnreached".to_owned(), symptom)]);
     assert_eq!(lines(&alarms)[0].to_string(), "event-alerts alerts=QuorateVipUnreached");
 }
 
 #[test]
-fn a_rolling_restart_does_not_postpone_a_recovery() {
+fn a_rolling_restart_does_not_postpone_the_recovery_notification() {
     let gateway = probe("gateway", false);
     let [dead, replaced, restarting] = [
         vec![gateway.as_str(), ""],
@@ -237,11 +238,11 @@ fn a_rolling_restart_does_not_postpone_a_recovery() {
         vec![gateway.as_str(), "quorate_galera_ready 0\n", ""],
     ]
     .map(|hosts| evaluate(&cluster(""), &hosts));
-    let mut course = vec![(0, &dead)];
+    let mut timeline = vec![(0, &dead)];
     for second in (100..500).step_by(25) {
-        course.extend([(second, &restarting), (second + 14, &replaced)]);
+        timeline.extend([(second, &restarting), (second + 14, &replaced)]);
     }
-    assert_eq!(notification_times(&course), [60, 164]);
+    assert_eq!(notification_times(&timeline), [60, 164]);
 }
 
 #[test]
@@ -262,7 +263,7 @@ fn a_service_has_no_more_redundancy_than_its_database() {
 }
 
 #[test]
-fn removing_a_service_is_no_outage_and_hides_no_other() {
+fn removing_a_service_silences_only_its_own_alerts() {
     let kept = "  services:\n    - { name: kept, role: control, run: { unit: kept } }\n";
     let before = cluster(&format!("{kept}    - {{ name: old, role: control, run: {{ unit: old }} }}\n"));
     let failing = probe("service/kept", false) + &probe("service/old", false);
@@ -277,7 +278,7 @@ fn removing_a_service_is_no_outage_and_hides_no_other() {
 }
 
 #[test]
-fn removing_a_port_is_no_outage() {
+fn removing_a_port_silences_its_alert() {
     let (before, mut next) = (cluster(""), cluster(""));
     next.endpoints.iter_mut().for_each(|endpoint| endpoint.ports.retain(|port| *port != 80));
     let metrics = scrape(&before, &["quorate_probe_ok{component=\"endpoint\",name=\"reach-platform-80\"} 0\n"; 3]);
@@ -288,7 +289,7 @@ fn removing_a_port_is_no_outage() {
 }
 
 #[test]
-fn names_and_kubernetes_add_ons_raise_alerts() {
+fn failing_hosts_file_and_kubernetes_add_on_probes_raise_alerts() {
     let mut cluster = model::parse(include_str!("../../../examples/kubernetes.yaml")).unwrap();
     cluster.kubernetes.as_mut().unwrap().grpc_proxy = true;
     let healthy = evaluate(&cluster, &[""]);
@@ -299,9 +300,9 @@ fn names_and_kubernetes_add_ons_raise_alerts() {
         ("kube-addons", "dns", "QuorateKubeAddonsDns"),
         ("kube-etcd-proxy", "reads", "QuorateKubeEtcdProxyDown:node1"),
     ] {
-        let watched =
+        let probes =
             components::by_id(id).unwrap().monitoring().agent_probes(&cluster, cluster.control_plane_nodes()[0]);
-        assert!(watched.iter().any(|(verdict, probe)| verdict.is_none() && probe.name == name), "{alert}");
+        assert!(probes.iter().any(|(verdict, probe)| verdict.is_none() && probe.name == name), "{alert}");
         let failing = format!("quorate_probe_ok{{component=\"{id}\",name=\"{name}\"}} 0\n");
         let alarms = evaluate(&cluster, &[failing.as_str()]);
         assert!(alarms[alert].hold_s.is_some() && !healthy.contains_key(alert), "{alert}");
@@ -309,7 +310,7 @@ fn names_and_kubernetes_add_ons_raise_alerts() {
 }
 
 #[test]
-fn two_holders_of_a_virtual_ip_are_reported_but_a_handover_is_not() {
+fn a_duplicate_vip_is_reported_but_a_brief_handover_is_not() {
     let held = |last: u8, value: u8| format!("quorate_vip_held{{address=\"10.88.0.{last}\"}} {value}\n");
     let [one, two] = &[0, 1].map(|second| evaluate(&cluster(""), &[&held(100, 1), &held(100, second), &held(101, 1)]));
     assert_eq!(one, &Alarms::new());
@@ -328,12 +329,12 @@ fn failed(component: &str, name: &str) -> String {
 }
 
 #[test]
-fn a_stopped_daemon_is_reported_unless_that_is_expected() {
+fn a_stopped_daemon_is_reported_except_during_apply_or_maintenance() {
     let (cluster, none) = (cluster(NOTIFY), Alarms::new());
     let daemons = [("notify", "QuorateNotifyDown:node3"), ("watchdog", "QuorateWatchdogDown:node3")];
     for (id, alert) in daemons {
-        let watched = components::by_id(id).unwrap().monitoring().agent_probes(&cluster, &cluster.hosts[2]);
-        assert!(watched.iter().any(|(verdict, probe)| verdict.is_none() && probe.name == "runs"), "{id}");
+        let probes = components::by_id(id).unwrap().monitoring().agent_probes(&cluster, &cluster.hosts[2]);
+        assert!(probes.iter().any(|(verdict, probe)| verdict.is_none() && probe.name == "runs"), "{id}");
         let alarms = |more: &str, changing| {
             let metrics = scrape(&cluster, &["", "", &(failed(id, "runs") + more)]);
             Evaluator::new(&cluster, BTreeSet::new()).unwrap().alarms(&metrics, changing)
@@ -353,7 +354,7 @@ fn a_stopped_daemon_is_reported_unless_that_is_expected() {
 }
 
 #[test]
-fn a_dead_channel_is_one_finding_for_all_notifiers() {
+fn a_failing_channel_raises_one_alarm_for_all_notifiers() {
     let (cluster, refused) = (cluster(NOTIFY), failed("notify", "delivers"));
     let refused = refused.as_str();
     let [first, all, last] =

@@ -1,5 +1,5 @@
-//! The notifier daemon. All notifiers evaluate the alerts, the first responding one records events, and they send in
-//! turns.
+//! The notifier daemon. All notifiers evaluate the alerts, the first responding one records events, and they take turns
+//! to send.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{SocketAddr, TcpListener};
@@ -42,12 +42,12 @@ pub fn read_config(path: &Path) -> Result<Config, Error> {
     serde_json::from_str(&read(path)?).map_err(|error| Error::Read { path: path.to_owned(), source: error.into() })
 }
 
-/// Runs until the process is ended. `path` is the file that `config` was read from. `unfinished_run_age` returns
-/// the time since a run that has not finished began on this host.
+/// Runs until the process is terminated. `path` is the file that `config` was read from. `unfinished_run_age` returns
+/// the age of an unfinished run on this host.
 pub fn run(
     config: &Config,
     path: &Path,
-    words: Translator<'_>,
+    translate: Translator<'_>,
     unfinished_run_age: fn() -> Option<Duration>,
 ) -> Result<(), Error> {
     let cluster = &config.cluster;
@@ -67,7 +67,7 @@ pub fn run(
         all,
         evaluator: Evaluator::new(cluster, load(ESTABLISHED))?,
         metrics: Metrics::default(),
-        sender: Sender { cluster, secrets: &secrets, words },
+        sender: Sender { cluster, secrets: &secrets, words: translate },
         started: Instant::now(),
         secrets_changed_s,
         debouncer: Debouncer::default(),
@@ -78,7 +78,7 @@ pub fn run(
     };
     let mut last_modified = None;
     loop {
-        let begun = Instant::now();
+        let round_start = Instant::now();
         let modified = fs::metadata(path).and_then(|file| file.modified()).ok();
         if modified != last_modified
             && let Ok(next) = read_config(path)
@@ -87,7 +87,7 @@ pub fn run(
             last_modified = modified;
         }
         notifier.round(unfinished_run_age);
-        std::thread::sleep(POLL_INTERVAL.saturating_sub(begun.elapsed()));
+        std::thread::sleep(POLL_INTERVAL.saturating_sub(round_start.elapsed()));
     }
 }
 
@@ -114,27 +114,28 @@ struct Notifier<'a> {
 impl Notifier<'_> {
     fn round(&mut self, unfinished_run_age: fn() -> Option<Duration>) {
         let cluster = self.sender.cluster;
-        let of =
+        let scrape =
             |host: &model::Host| Some((host.name.clone(), peers::metrics(SocketAddr::new(host.address, AGENT_PORT))?));
-        self.metrics.record(parallel_map(&cluster.hosts, of).into_iter().flatten(), self.started.elapsed().as_secs());
-        // After the scrape, so that the peers' latest deliveries are known.
-        let (place, of) = self.merge_peer_ledgers();
+        self.metrics
+            .record(parallel_map(&cluster.hosts, scrape).into_iter().flatten(), self.started.elapsed().as_secs());
+        // Merge after the scrape, so that the peers' latest deliveries are known.
+        let (index, count) = self.merge_peer_ledgers();
         let changing = unfinished_run_age().is_some_and(|age| age < MAX_RUN_AGE);
         let mut alarms = self.evaluator.alarms(&self.metrics, changing);
         feedback::suppress(&mut alarms, cluster, &self.ledger);
         save(ESTABLISHED, &self.evaluator.established);
-        if let Some(event) = self.event(&alarms, changing).filter(|_| place == 0) {
+        if let Some(event) = self.event(&alarms, changing).filter(|_| index == 0) {
             self.ledger.add(event);
             self.publish_ledger();
         }
         let now_s = u64::try_from(crate::now_s()).unwrap_or_default();
-        if has_turn(place, of, now_s) && self.last_turn != now_s / TURN_S {
+        if has_turn(index, count, now_s) && self.last_turn != now_s / TURN_S {
             self.last_turn = now_s / TURN_S;
-            // During a backoff, the notifier that was rejected keeps showing the server's full answer.
-            let waiting = self.ledger.mail.backoff(crate::now_s()).is_some();
-            let answer = self.delivery_errors.remove_entry("email").filter(|_| waiting);
+            // During a backoff, the notifier that was rejected keeps showing the server's full error.
+            let in_backoff = self.ledger.mail.backoff(crate::now_s()).is_some();
+            let mail_error = self.delivery_errors.remove_entry("email").filter(|_| in_backoff);
             self.delivery_errors = self.sender.deliver(&mut self.ledger);
-            self.delivery_errors.extend(answer);
+            self.delivery_errors.extend(mail_error);
         }
         self.publish_ledger();
         self.delivery_errors.retain(|channel, _| self.ledger.oldest_pending(channel).is_some());
@@ -152,40 +153,47 @@ impl Notifier<'_> {
 
     /// Merges the peers' ledgers. Returns this notifier's index among the responding ones, and their number.
     fn merge_peer_ledgers(&mut self) -> (usize, usize) {
-        let me = self.host;
+        let own_host = self.host;
         let fetch = |(host, address): &(HostName, SocketAddr)| {
-            if host == me { Some(Ledger::default()) } else { peers::ledger(*address) }
+            if host == own_host { Some(Ledger::default()) } else { peers::ledger(*address) }
         };
         let ledgers = parallel_map(&self.all, fetch);
-        let place =
-            self.all.iter().zip(&ledgers).take_while(|((host, _), _)| host != me).filter(|(_, l)| l.is_some()).count();
-        let of = ledgers.iter().flatten().count();
+        let index = self
+            .all
+            .iter()
+            .zip(&ledgers)
+            .take_while(|((host, _), _)| host != own_host)
+            .filter(|(_, l)| l.is_some())
+            .count();
+        let count = ledgers.iter().flatten().count();
         ledgers.into_iter().flatten().for_each(|ledger| self.ledger.merge(ledger));
-        (place, of)
+        (index, count)
     }
 
     /// The event to record, if a notification is due.
     fn event(&mut self, alarms: &Alarms, changing: bool) -> Option<Event> {
         let (running_s, last) = (self.started.elapsed().as_secs(), self.ledger.last());
         let channels: BTreeSet<String> = self.sender.channels().map(|channel| channel.word().to_owned()).collect();
-        let news = self.debouncer.should_notify(
+        let alarms_changed = self.debouncer.should_notify(
             alarms,
             &last.map(|event| event.alerts.clone()).unwrap_or_default(),
             running_s,
         );
         let mail_settings_hash = self.sender.mail_settings_hash();
-        // A new channel or URL gets a message at once, so that a mistake is noticed before the first failure.
-        let untried = |event: &Event| {
+        // A new channel or URL gets a test message immediately, so that a misconfiguration is noticed before an outage.
+        let predates_secrets = |event: &Event| {
             self.secrets_changed_s.is_some_and(|secrets_changed_s| {
                 event.at_s < secrets_changed_s && secrets_changed_s + SECRET_PROPAGATION_S < crate::now_s()
             })
         };
-        let first = last.is_none_or(|event| {
-            !channels.is_subset(&event.channels) || event.mail_settings_hash != mail_settings_hash || untried(event)
+        let needs_test_message = last.is_none_or(|event| {
+            !channels.is_subset(&event.channels)
+                || event.mail_settings_hash != mail_settings_hash
+                || predates_secrets(event)
         });
         let due = match last {
-            None => alarms.is_empty() || (news && !changing) || running_s >= DEPLOYING_S,
-            Some(event) => news || (first && alarms.keys().eq(&event.alerts)),
+            None => alarms.is_empty() || (alarms_changed && !changing) || running_s >= DEPLOYING_S,
+            Some(event) => alarms_changed || (needs_test_message && alarms.keys().eq(&event.alerts)),
         };
         let (cluster, severity) = (self.sender.cluster, alarms.values().map(|alarm| alarm.severity).max());
         let state = match severity {
@@ -197,7 +205,7 @@ impl Notifier<'_> {
             Some(Severity::Advisory) => Note::new("event-warning").with("cluster", &cluster.name),
             _ => subject(cluster, state),
         }];
-        notes.extend(first.then(|| Note::new("event-first")));
+        notes.extend(needs_test_message.then(|| Note::new("event-first")));
         notes.extend(lines(alarms));
         due.then(|| Event {
             mail_settings_hash,
@@ -254,14 +262,14 @@ fn load<T: serde::de::DeserializeOwned + Default>(path: &str) -> T {
 
 /// Writes atomically. Errors are only logged, because notifications must continue when the disk is full.
 fn save(path: &str, content: &impl Serialize) {
-    let saved = || -> io::Result<()> {
+    let write = || -> io::Result<()> {
         let text = serde_json::to_vec(content)?;
-        if fs::read(path).is_ok_and(|there| there == text) {
+        if fs::read(path).is_ok_and(|existing| existing == text) {
             return Ok(());
         }
         atomic_file::write(Path::new(path), &text, atomic_file::DEFAULT_MODE)
     };
-    if let Err(error) = saved() {
+    if let Err(error) = write() {
         tracing::warn!(path, %error, "cannot write");
     }
 }

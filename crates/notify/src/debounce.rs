@@ -14,21 +14,21 @@ const CLEARED_S: u64 = 300;
 
 #[derive(Debug, Default)]
 pub struct Debouncer {
-    /// Since when each alarm has been due for a message of its own.
+    /// The time since which each alarm has been eligible for its own notification.
     due: HoldTimers<String, u64>,
-    /// Since when each alarm has been firing.
+    /// The start time of each firing alarm.
     firing: HoldTimers<String, u64>,
-    /// Since when each reported alarm has been clear.
+    /// The time at which each reported alarm cleared.
     cleared: BTreeMap<String, u64>,
     /// Alarms that last fired without a line in a message. Their end is reported only as part of the all-clear.
     without_line: BTreeSet<String>,
-    /// The current alarms, and since when none has come or gone.
+    /// The current alarms, and the time at which that set last changed.
     steady: (BTreeSet<String>, u64),
 }
 
 impl Debouncer {
-    /// Whether a notification is due. `notified` are the alarms in the last one. A notification lists all firing alarms,
-    /// even those that are still within their hold time, so these cause no second one.
+    /// Whether a notification is due. `notified` are the alarms in the last one. A notification lists all firing
+    /// alarms, even those still within their hold time, so these do not cause another notification.
     pub fn should_notify(&mut self, alarms: &Alarms, notified: &BTreeSet<String>, now_s: u64) -> bool {
         self.firing.update(alarms.keys().cloned(), now_s);
         self.due.update(alarms.iter().filter(|(_, alarm)| alarm.hold_s.is_some()).map(|(name, _)| name.clone()), now_s);
@@ -40,15 +40,15 @@ impl Debouncer {
         let unlisted = alarms.iter().filter(|(_, alarm)| alarm.hold_s.is_none() && !alarm.has_line());
         self.without_line.extend(unlisted.map(|(name, _)| name.clone()));
         let transient = self.firing.iter().any(|(_, since_s)| now_s - since_s < STEADY_S);
-        let mut news = self.due.iter().any(|(name, since_s)| {
+        let mut is_due = self.due.iter().any(|(name, since_s)| {
             !notified.contains(name) && alarms[name].hold_s.is_some_and(|hold_s| now_s - since_s >= hold_s)
         });
         for name in
             notified.difference(&self.steady.0).filter(|name| alarms.is_empty() || !self.without_line.contains(*name))
         {
             let clear_s = now_s - *self.cleared.entry(name.clone()).or_insert(now_s);
-            news |= now_s - self.steady.1 >= STEADY_S || (clear_s >= ROLLING_S && !transient) || clear_s >= CLEARED_S;
+            is_due |= now_s - self.steady.1 >= STEADY_S || (clear_s >= ROLLING_S && !transient) || clear_s >= CLEARED_S;
         }
-        news
+        is_due
     }
 }

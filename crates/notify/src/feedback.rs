@@ -7,12 +7,12 @@ use crate::ledger::Ledger;
 
 const UNDELIVERED: &str = "QuorateNotifyUndelivered";
 
-/// Removes the alarm on undelivered messages where it must not cause another message.
+/// Removes the alarm about undelivered messages if it must not cause another message.
 pub fn suppress(alarms: &mut Alarms, cluster: &Cluster, ledger: &Ledger) {
     let channels = cluster.notify.iter().flat_map(|notify| &notify.channels);
     let destinations: usize = channels.map(|c| if let Channel::Email(email) = c { email.to.len() } else { 1 }).sum();
-    // The only destination would get the message after it has recovered. A channel that accepts the alarm but rejects its
-    // all-clear, as a keyword filter can, would cause both again and again.
+    // A single destination would get the alarm only after it has recovered. A channel that accepts the alarm but
+    // rejects its all-clear, as a keyword filter can, would cause an endless loop of both.
     if destinations < 2 || ledger.last_only_cleared(UNDELIVERED) {
         alarms.remove(UNDELIVERED);
     }

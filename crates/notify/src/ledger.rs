@@ -42,7 +42,7 @@ pub struct Event {
     pub notes: Vec<Note>,
     /// The channels that were configured at the time.
     pub channels: BTreeSet<String>,
-    /// Those of them that have not accepted the event yet.
+    /// The channels that have not accepted the event yet.
     #[serde(rename = "owed")]
     pub pending_channels: BTreeSet<String>,
     /// A hash of the mail server and the recipients, which detects changes without revealing addresses.
@@ -90,10 +90,10 @@ impl Ledger {
         self.mail = std::mem::take(&mut self.mail).max(other.mail);
         for event in other.events {
             match self.events.binary_search_by(|known| known.key().cmp(&event.key())) {
-                Ok(place) => {
-                    self.events[place].pending_channels.retain(|channel| event.pending_channels.contains(channel))
+                Ok(index) => {
+                    self.events[index].pending_channels.retain(|channel| event.pending_channels.contains(channel))
                 }
-                Err(place) => self.events.insert(place, event),
+                Err(index) => self.events.insert(index, event),
             }
         }
         self.events.drain(..self.events.len().saturating_sub(MAX_EVENTS));
@@ -119,12 +119,12 @@ impl Ledger {
     }
 }
 
-/// Whether the notifier with index `place` among the `of` responding ones may start sending. Turns rotate by the clock,
-/// so a notifier without outbound connectivity cannot block delivery.
-pub fn has_turn(place: usize, of: usize, now_s: u64) -> bool {
+/// Whether the notifier at `index` among the `count` responding ones may start sending. Turns rotate by the clock, so a
+/// notifier without outbound connectivity cannot block delivery.
+pub fn has_turn(index: usize, count: usize, now_s: u64) -> bool {
     /// The rest of a turn allows for the delivery and for clock skew.
     const START_WINDOW_S: u64 = 4;
-    now_s % TURN_S < START_WINDOW_S && (now_s / TURN_S) % of.max(1) as u64 == place as u64
+    now_s % TURN_S < START_WINDOW_S && (now_s / TURN_S) % count.max(1) as u64 == index as u64
 }
 
 #[cfg(test)]
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_partition_nothing_is_lost_and_nothing_is_sent_again() {
+    fn merging_after_a_partition_loses_no_event_and_resends_none() {
         let mut one = Ledger::default();
         one.add(event("a", 1));
         one.mark_delivered("email");
@@ -180,8 +180,8 @@ mod tests {
     }
 
     #[test]
-    fn one_sends_at_a_time_and_each_gets_its_turn() {
-        let senders = |second| (0..3).filter(move |place| has_turn(*place, 3, second));
+    fn notifiers_send_one_at_a_time_and_each_gets_a_turn() {
+        let senders = |second| (0..3).filter(move |index| has_turn(*index, 3, second));
         assert!((0..100).all(|second| senders(second).count() <= 1));
         assert_eq!((0..3 * TURN_S).flat_map(senders).collect::<BTreeSet<_>>(), [0, 1, 2].into());
     }

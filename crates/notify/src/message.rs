@@ -25,11 +25,11 @@ pub struct Message<'a> {
 }
 
 impl<'a> Message<'a> {
-    pub fn new(cluster: &'a str, event: &'a Event, words: Translator<'_>) -> Self {
+    pub fn new(cluster: &'a str, event: &'a Event, translate: Translator<'_>) -> Self {
         let at = time::OffsetDateTime::from_unix_timestamp(event.at_s).unwrap_or(time::OffsetDateTime::UNIX_EPOCH);
         let time = format!("{} {:02}:{:02}:{:02}", at.date(), at.hour(), at.minute(), at.second());
-        let seen = Note::new("event-seen").with("host", &event.seen_from).with("time", time);
-        let lines: Vec<String> = event.notes.iter().chain([&seen]).map(words).collect();
+        let footer = Note::new("event-seen").with("host", &event.seen_from).with("time", time);
+        let lines: Vec<String> = event.notes.iter().chain([&footer]).map(translate).collect();
         Self { cluster, event, subject: lines.first().cloned().unwrap_or_default(), text: lines.join("\n") }
     }
 
@@ -43,11 +43,11 @@ impl<'a> Message<'a> {
 
     /// Returns the query parameters to append to the hook's URL, and the body.
     pub fn request(&self, kind: Hook, secret: Option<&Secret>, now_ms: i64) -> (String, Value) {
-        let short = &self.text[..self.text.floor_char_boundary(MAX_TEXT_BYTES)];
+        let truncated = &self.text[..self.text.floor_char_boundary(MAX_TEXT_BYTES)];
         let sign = |key: &str, text: &str| {
             STANDARD.encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes()), text.as_bytes()))
         };
-        let robot = json!({ "msgtype": "text", "text": { "content": short } });
+        let bot_payload = json!({ "msgtype": "text", "text": { "content": truncated } });
         match (kind, secret.map(Secret::expose)) {
             (Hook::Webhook, _) => {
                 let Event { at_s, seen_from, state, alerts, .. } = self.event;
@@ -60,11 +60,11 @@ impl<'a> Message<'a> {
             (Hook::Dingtalk, Some(secret)) => {
                 let signature = sign(secret, &format!("{now_ms}\n{secret}"));
                 let signature = signature.replace('+', "%2B").replace('/', "%2F").replace('=', "%3D");
-                (format!("timestamp={now_ms}&sign={signature}"), robot)
+                (format!("timestamp={now_ms}&sign={signature}"), bot_payload)
             }
-            (Hook::Dingtalk | Hook::Wecom, _) => (String::new(), robot),
+            (Hook::Dingtalk | Hook::Wecom, _) => (String::new(), bot_payload),
             (Hook::Feishu, secret) => {
-                let mut body = json!({ "msg_type": "text", "content": { "text": short } });
+                let mut body = json!({ "msg_type": "text", "content": { "text": truncated } });
                 if let Some(secret) = secret {
                     let now_s = now_ms / 1000;
                     body["timestamp"] = now_s.to_string().into();
@@ -80,8 +80,8 @@ impl<'a> Message<'a> {
 pub fn is_retryable(status: u16, body: &str) -> bool {
     // "System busy", and the rate limits of DingTalk (three), WeCom and Feishu.
     const CODES: [i64; 6] = [-1, 130_101, 410_100, 660_026, 45_009, 11_232];
-    let answer: Value = serde_json::from_str(body).unwrap_or_default();
-    let code = answer["errcode"].as_i64().or(answer["code"].as_i64()).filter(|_| status == 200);
+    let response: Value = serde_json::from_str(body).unwrap_or_default();
+    let code = response["errcode"].as_i64().or(response["code"].as_i64()).filter(|_| status == 200);
     matches!(status, 408 | 429 | 500..) || code.is_some_and(|code| CODES.contains(&code))
 }
 
@@ -95,10 +95,10 @@ pub fn refusal(kind: Hook, status: u16, body: &str) -> Option<String> {
         Hook::Dingtalk | Hook::Wecom => ("errcode", "errmsg"),
         Hook::Feishu => ("code", "msg"),
     };
-    let answer: Value = serde_json::from_str(body).unwrap_or_default();
+    let response: Value = serde_json::from_str(body).unwrap_or_default();
     let reason: String =
-        answer[text].as_str().unwrap_or_default().chars().filter(|c| !c.is_control()).take(200).collect();
-    match answer[code].as_i64() {
+        response[text].as_str().unwrap_or_default().chars().filter(|c| !c.is_control()).take(200).collect();
+    match response[code].as_i64() {
         Some(0) => None,
         Some(code) => Some(format!("{code} {reason}")),
         None => Some(format!("HTTP {status}, and no `{code}` in the answer")),

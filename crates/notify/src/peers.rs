@@ -16,31 +16,32 @@ const THREADS: usize = 64;
 
 /// Runs `work` on the items in parallel. The results are in the order of the items.
 pub fn parallel_map<I: Sync, R: Send>(items: &[I], work: impl Fn(&I) -> Option<R> + Sync) -> Vec<Option<R>> {
-    let share = items.len().div_ceil(THREADS).max(1);
+    let chunk_size = items.len().div_ceil(THREADS).max(1);
     std::thread::scope(|scope| {
-        let threads: Vec<_> =
-            items.chunks(share).map(|items| (items.len(), scope.spawn(|| items.iter().map(&work).collect()))).collect();
+        let threads: Vec<_> = items
+            .chunks(chunk_size)
+            .map(|items| (items.len(), scope.spawn(|| items.iter().map(&work).collect())))
+            .collect();
         let failed = |count| std::iter::repeat_with(|| None).take(count).collect::<Vec<_>>();
         threads.into_iter().flat_map(|(count, thread)| thread.join().unwrap_or_else(|_| failed(count))).collect()
     })
 }
 
-/// Everything that a server sends before it closes the connection.
+/// Reads from a server until it closes the connection.
 fn read_all(address: SocketAddr) -> Option<String> {
     let mut stream = TcpStream::connect_timeout(&address, TIMEOUT).ok()?;
-    let (deadline, mut answer, mut piece) = (Instant::now() + TIMEOUT, Vec::new(), [0; 8192]);
-    while answer.len() < MAX_RESPONSE_BYTES {
+    let (deadline, mut response, mut buffer) = (Instant::now() + TIMEOUT, Vec::new(), [0; 8192]);
+    while response.len() < MAX_RESPONSE_BYTES {
         // A timeout of zero is an error, which enforces the deadline.
         stream.set_read_timeout(Some(deadline.saturating_duration_since(Instant::now()))).ok()?;
-        match stream.read(&mut piece).ok()? {
-            0 => return String::from_utf8(answer).ok(),
-            read => answer.extend_from_slice(&piece[..read]),
+        match stream.read(&mut buffer).ok()? {
+            0 => return String::from_utf8(response).ok(),
+            read => response.extend_from_slice(&buffer[..read]),
         }
     }
     None
 }
 
-/// Scrapes an agent.
 pub fn metrics(agent: SocketAddr) -> Option<String> {
     let request =
         Get { address: agent, host: "localhost", path: "/metrics", timeout: TIMEOUT, max_body: MAX_RESPONSE_BYTES };
@@ -48,7 +49,6 @@ pub fn metrics(agent: SocketAddr) -> Option<String> {
     Some(response.body).filter(|body| body.contains("quorate_agent_info"))
 }
 
-/// Another notifier's ledger.
 pub fn ledger(notifier: SocketAddr) -> Option<Ledger> {
     serde_json::from_str(&read_all(notifier)?).ok()
 }

@@ -1,6 +1,6 @@
 //! Evaluates a cluster's alert rules, for the notifier and for the web console. No I/O.
 //!
-//! Each of them decides by itself when a condition has held for long enough, and how to report it.
+//! Each caller applies its own hold times and reports alerts in its own way.
 
 use std::collections::BTreeMap;
 
@@ -83,7 +83,7 @@ impl RuleSet {
     }
 }
 
-/// Since when each of several conditions has held without interruption. `T` is a point in time.
+/// The time since which each condition has been continuously true. `T` is a point in time.
 #[derive(Debug)]
 pub struct HoldTimers<K, T>(BTreeMap<K, T>);
 
@@ -94,7 +94,7 @@ impl<K, T> Default for HoldTimers<K, T> {
 }
 
 impl<K: Ord, T: Copy> HoldTimers<K, T> {
-    /// Starts a timer for each new key in `holding`, and drops the timers of the keys that it lacks.
+    /// Starts a timer for each new key in `holding`, and drops the timers of all other keys.
     pub fn update(&mut self, holding: impl IntoIterator<Item = K>, now: T) {
         let with_start = |key| {
             let since = self.0.get(&key).copied().unwrap_or(now);

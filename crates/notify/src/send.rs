@@ -16,9 +16,9 @@ use crate::smtp::{self, ContentRejected, MailState, Skipped};
 
 /// The timeout for one message, which must be sent within its notifier's turn.
 const SEND_TIMEOUT: Duration = Duration::from_secs(6);
-/// The time within which additional messages of a backlog are started.
+/// Additional messages of a backlog are started only within this time.
 const BACKLOG_WINDOW: Duration = Duration::from_millis(500);
-/// The time within which the latest message is sent as a substitute for a rejected one.
+/// The latest message is sent as a substitute for a rejected one only within this time.
 const SUBSTITUTE_WINDOW: Duration = Duration::from_secs(2);
 const MAX_RESPONSE_BYTES: u64 = 64 << 10;
 
@@ -68,8 +68,8 @@ impl Sender<'_> {
 
     /// Sends the pending events to all channels in parallel, oldest first. Returns the errors by channel name.
     pub fn deliver(&self, ledger: &mut Ledger) -> BTreeMap<&'static str, String> {
-        let (before, begun) = (&ledger.clone(), Instant::now());
-        let to = |channel: &Channel| {
+        let (before, start) = (&ledger.clone(), Instant::now());
+        let deliver_to = |channel: &Channel| {
             let mut own = before.clone();
             let send = |event: &Event, state: &mut MailState| {
                 self.send(channel, &Message::new(&self.cluster.name, event, self.words), state)
@@ -82,12 +82,12 @@ impl Sender<'_> {
                 }
             }
             while let Some(event) =
-                own.oldest_pending(channel.word()).filter(|_| begun.elapsed() < BACKLOG_WINDOW).cloned()
+                own.oldest_pending(channel.word()).filter(|_| start.elapsed() < BACKLOG_WINDOW).cloned()
             {
                 if let Err(DeliveryError { why: error, refused }) = send(&event, &mut own.mail) {
                     // A permanently rejected event must not hide an outage. The latest event lists all firing alerts.
                     let latest =
-                        own.substitute(channel.word()).filter(|_| refused && begun.elapsed() < SUBSTITUTE_WINDOW);
+                        own.substitute(channel.word()).filter(|_| refused && start.elapsed() < SUBSTITUTE_WINDOW);
                     if latest.is_some_and(|latest| send(&latest, &mut own.mail).is_ok()) {
                         tracing::warn!(channel = channel.word(), %error, "a notification was rejected; delivered the latest one instead");
                         while own.oldest_pending(channel.word()).is_some() {
@@ -103,9 +103,10 @@ impl Sender<'_> {
             }
             (own, None)
         };
-        let ended = crate::peers::parallel_map(&self.channels().collect::<Vec<_>>(), |channel| Some(to(channel)));
+        let results =
+            crate::peers::parallel_map(&self.channels().collect::<Vec<_>>(), |channel| Some(deliver_to(channel)));
         let mut refused = BTreeMap::new();
-        for (own, refusal) in ended.into_iter().flatten() {
+        for (own, refusal) in results.into_iter().flatten() {
             ledger.merge(own);
             refused.extend(refusal);
         }
@@ -135,9 +136,10 @@ impl Sender<'_> {
             event.mail_settings_hash == self.mail_settings_hash() && ledger.oldest_pending("email").is_none()
         })?;
         let skipped = ledger.mail.skipped.iter();
-        let named: Vec<_> =
+        let recipients: Vec<_> =
             skipped.filter_map(|(index, code)| Some(format!("{} ({code})", email.to.get(*index)?))).collect();
-        (!named.is_empty()).then(|| wire::Note::new("notify-recipients-rejected").with("recipients", named.join(", ")))
+        (!recipients.is_empty())
+            .then(|| wire::Note::new("notify-recipients-rejected").with("recipients", recipients.join(", ")))
     }
 
     fn send(&self, channel: &Channel, message: &Message<'_>, state: &mut MailState) -> Result<(), DeliveryError> {
@@ -180,7 +182,7 @@ fn post(
 ) -> Result<(), DeliveryError> {
     let (query, body) = message.request(kind, secret, crate::now_ms());
     let url = url.expose().trim();
-    let joint = if query.is_empty() {
+    let separator = if query.is_empty() {
         ""
     } else if url.contains('?') {
         "&"
@@ -188,10 +190,10 @@ fn post(
         "?"
     };
     let client = web::client(SEND_TIMEOUT, SEND_TIMEOUT, proxy)?;
-    let request = client.post(format!("{url}{joint}{query}")).content_type("application/json; charset=utf-8");
-    let mut answer = request.send(body.to_string()).map_err(|error| web::explain(error, client.config().proxy()))?;
-    let text = answer.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string().unwrap_or_default();
-    let status = answer.status().as_u16();
+    let request = client.post(format!("{url}{separator}{query}")).content_type("application/json; charset=utf-8");
+    let mut response = request.send(body.to_string()).map_err(|error| web::explain(error, client.config().proxy()))?;
+    let text = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string().unwrap_or_default();
+    let status = response.status().as_u16();
     refusal(kind, status, &text).map_or(Ok(()), |why| Err(DeliveryError { why, refused: !is_retryable(status, &text) }))
 }
 
@@ -201,18 +203,18 @@ fn mail(
     message: &Message<'_>,
     only: Option<&Skipped>,
 ) -> Result<Skipped, Box<dyn std::error::Error>> {
-    let mut letter = lettre::Message::builder().from(email.from.parse()?).subject(&message.subject);
+    let mut mime_message = lettre::Message::builder().from(email.from.parse()?).subject(&message.subject);
     for to in &email.to {
-        letter = letter.to(to.parse()?);
+        mime_message = mime_message.to(to.parse()?);
     }
     // Mailboxes discard a second email with the same message ID.
-    let letter = letter.message_id(Some(format!("<{}@quorate>", message.id())));
-    let letter = letter.header(ContentType::TEXT_PLAIN).body(message.text.clone())?;
+    let mime_message = mime_message.message_id(Some(format!("<{}@quorate>", message.id())));
+    let mime_message = mime_message.header(ContentType::TEXT_PLAIN).body(message.text.clone())?;
     let mut server = crate::smtp_tls::connect(email, &web::TrustStore::new(&[]), SEND_TIMEOUT)?;
     if let Some(((user, _), password)) = email.login.as_ref().zip(password) {
         server.auth(DEFAULT_MECHANISMS, &Credentials::new(user.clone(), password.expose().to_owned()))?;
     }
-    let skipped = smtp::transmit(&mut server, &letter, only)?;
+    let skipped = smtp::transmit(&mut server, &mime_message, only)?;
     // The server has accepted the email, even if QUIT fails.
     let _ = server.quit();
     Ok(skipped)
@@ -226,17 +228,17 @@ mod tests {
     use super::*;
     use crate::ledger::State;
 
-    /// The oldest of three events that stays pending if a webhook answers the first with `status` and accepts the
+    /// The oldest of three events that stays pending if a webhook responds to the first with `status` and accepts the
     /// others.
     fn pending_after(status: u16) -> Option<u64> {
         let server = TcpListener::bind("127.0.0.1:0").unwrap();
         let url = Secret::new(format!("http://{}/", server.local_addr().unwrap()));
         std::thread::spawn(move || {
             for mut client in server.incoming().flatten() {
-                let (mut request, mut piece) = (String::new(), [0; 4096]);
+                let (mut request, mut buffer) = (String::new(), [0; 4096]);
                 while !request.ends_with('}') {
-                    let read = client.read(&mut piece).unwrap();
-                    request += &String::from_utf8_lossy(&piece[..read]);
+                    let read = client.read(&mut buffer).unwrap();
+                    request += &String::from_utf8_lossy(&buffer[..read]);
                 }
                 let status = if request.contains("first") { status } else { 200 };
                 write!(client, "HTTP/1.1 {status} -\r\nContent-Length: 0\r\nConnection: close\r\n\r\n").unwrap();
@@ -247,8 +249,8 @@ mod tests {
         let cluster = model::parse(&file).unwrap();
         let secrets = cluster.notify_secrets().into_iter().map(|(name, _)| (name, url.clone())).collect();
         let mut ledger = Ledger::default();
-        for word in ["first", "second", "third"] {
-            ledger.add(Event::now(word, State::Lost, [].into(), vec![], ["webhook".to_owned()].into()));
+        for host in ["first", "second", "third"] {
+            ledger.add(Event::now(host, State::Lost, [].into(), vec![], ["webhook".to_owned()].into()));
         }
         Sender { cluster: &cluster, secrets: &secrets, words: &wire::Note::to_string }.deliver(&mut ledger);
         ledger.oldest_pending("webhook").map(|event| event.number)

@@ -18,7 +18,7 @@ pub type Skipped = BTreeMap<usize, String>;
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct MailState {
-    /// The first field, so that the greater of two states is the newer one.
+    /// Must be the first field, so that the derived ordering ranks the newer state higher.
     revision: u64,
     backoff_s: i64,
     /// Seconds since 1970.
@@ -71,10 +71,10 @@ pub struct ContentRejected(pub Error);
 /// Sends to all recipients, or to those in `only`. Fails if the server accepts none of them.
 pub fn transmit(
     server: &mut SmtpConnection,
-    letter: &lettre::Message,
+    message: &lettre::Message,
     only: Option<&Skipped>,
 ) -> Result<Skipped, Box<dyn std::error::Error>> {
-    let (from, to) = (letter.envelope().from(), letter.envelope().to());
+    let (from, to) = (message.envelope().from(), message.envelope().to());
     let international = to.iter().chain(from).any(|address| !address.to_string().is_ascii());
     server.command(Mail::new(
         from.cloned(),
@@ -97,7 +97,7 @@ pub fn transmit(
         return Err(error.into());
     }
     server.command(Data)?;
-    match server.message(&letter.formatted()) {
+    match server.message(&message.formatted()) {
         Ok(_) => Ok(skipped),
         Err(error) if error.is_permanent() => Err(ContentRejected(error).into()),
         Err(error) => Err(error.into()),
@@ -110,10 +110,10 @@ pub fn permanent_code(error: &(dyn std::error::Error + 'static)) -> Option<Strin
     error.status().filter(|_| error.is_permanent()).map(|code| code.to_string())
 }
 
-/// Adds the remedy to the errors that no other password fixes.
+/// Appends a hint to errors that a different password would not fix.
 pub fn with_remedy(error: String) -> String {
     // Exchange Online answers with one of the two codes where basic authentication is disabled.
-    if ["5.7.139", "5.7.30 ", "No compatible authentication"].iter().any(|sign| error.contains(sign)) {
+    if ["5.7.139", "5.7.30 ", "No compatible authentication"].iter().any(|marker| error.contains(marker)) {
         format!("{error}; if the server does not allow password logins, send through an SMTP relay")
     } else if error.contains("STARTTLS is not supported") {
         format!("{error}; no mail was sent in plain text. Check `port` and `tls` in `notify.email`")

@@ -1,4 +1,4 @@
-//! Connects to a mail server, and verifies its certificate by the same rules as for hooks.
+//! Connects to a mail server, and verifies its certificate by the same rules as for webhooks.
 
 use std::time::Duration;
 

@@ -19,53 +19,54 @@ use crate::send::Sender;
 const DEBOUNCE: Duration = Duration::from_secs(20);
 const ALERT: &str = "QuorateSiteLost";
 
-/// Runs until the process is terminated. `begins` receives the names of the watched hosts. Fails if no notifier
+/// Runs until the process is terminated. `on_start` receives the names of the watched hosts. Fails if no notifier
 /// responds at the start, which suggests a firewall rather than an outage.
 pub fn watch(
     cluster: &Cluster,
     secrets: &BTreeMap<String, Secret>,
-    words: Translator<'_>,
-    me: &str,
-    begins: impl FnOnce(&str),
+    translate: Translator<'_>,
+    own_name: &str,
+    on_start: impl FnOnce(&str),
 ) -> Result<(), Note> {
     let (hosts, addresses): (Vec<_>, Vec<SocketAddr>) = notifiers(cluster).into_iter().unzip();
     let names = hosts.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(", ");
-    let answers = || parallel_map(&addresses, |address| peers::ledger(*address)).iter().any(Option::is_some);
+    let any_responds = || parallel_map(&addresses, |address| peers::ledger(*address)).iter().any(Option::is_some);
     if hosts.is_empty() {
         return Err(Note::new("notify-nobody"));
     }
-    if !answers() {
-        let places: Vec<_> = addresses.iter().map(SocketAddr::to_string).collect();
-        return Err(Note::new("notify-unreached").with("hosts", places.join(", ")));
+    if !any_responds() {
+        let address_list: Vec<_> = addresses.iter().map(SocketAddr::to_string).collect();
+        return Err(Note::new("notify-unreached").with("hosts", address_list.join(", ")));
     }
-    begins(&names);
-    let sender = Sender { cluster, secrets, words };
-    let (mut ledger, mut reachable, mut agreed, mut tried) = (Ledger::default(), true, Instant::now(), Instant::now());
+    on_start(&names);
+    let sender = Sender { cluster, secrets, words: translate };
+    let (mut ledger, mut reachable, mut last_confirmed, mut last_attempt) =
+        (Ledger::default(), true, Instant::now(), Instant::now());
     // Send a greeting, so that blocked outbound connections are noticed before an outage.
     let channels = || sender.channels().map(|c| c.word().to_owned()).collect();
     let greeting = vec![Note::new("event-watched").with("cluster", &cluster.name)];
-    ledger.add(Event::now(me, State::Healthy, [].into(), greeting, channels()));
+    ledger.add(Event::now(own_name, State::Healthy, [].into(), greeting, channels()));
     sender.deliver(&mut ledger);
     loop {
-        if answers() == reachable {
-            agreed = Instant::now();
+        if any_responds() == reachable {
+            last_confirmed = Instant::now();
         }
-        let changes = agreed.elapsed() >= DEBOUNCE;
-        if changes {
-            (reachable, agreed) = (!reachable, Instant::now());
+        let has_changed = last_confirmed.elapsed() >= DEBOUNCE;
+        if has_changed {
+            (reachable, last_confirmed) = (!reachable, Instant::now());
             let (state, alerts, notes) = if reachable {
                 (State::Healthy, [].into(), vec![Note::new("event-site-back").with("cluster", &cluster.name)])
             } else {
-                let gone = Note::new("event-site").with("hosts", &names);
-                (State::Lost, [ALERT.to_owned()].into(), vec![subject(cluster, State::Lost), gone])
+                let site_note = Note::new("event-site").with("hosts", &names);
+                (State::Lost, [ALERT.to_owned()].into(), vec![subject(cluster, State::Lost), site_note])
             };
             ledger.add(Event {
                 mail_settings_hash: sender.mail_settings_hash(),
-                ..Event::now(me, state, alerts, notes, channels())
+                ..Event::now(own_name, state, alerts, notes, channels())
             });
         }
-        if changes || tried.elapsed().as_secs() >= TURN_S {
-            tried = Instant::now();
+        if has_changed || last_attempt.elapsed().as_secs() >= TURN_S {
+            last_attempt = Instant::now();
             sender.deliver(&mut ledger);
         }
         std::thread::sleep(POLL_INTERVAL);

@@ -23,7 +23,7 @@ pub struct Action {
     route: Arc<Mutex<Option<Route>>>,
 }
 
-/// How the workflow last connected. Its connections are closed when it ends, because that releases the run lock.
+/// The data to reconnect after a workflow. Its own connections are closed when it ends, to release the run lock.
 pub(crate) struct Route {
     pub targets: Vec<Target>,
     pub directory: PathBuf,

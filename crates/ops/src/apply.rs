@@ -13,7 +13,7 @@ use crate::registry;
 use crate::run::{self, Mode, RunOptions};
 use crate::session::Session;
 
-/// How applying a file ended.
+/// The result of applying a cluster file.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Outcome {
@@ -26,14 +26,14 @@ pub enum Outcome {
     Pushed(Box<Report>, Box<Survey>),
 }
 
-/// Applies the file. One that drops hosts is refused; see [`apply_removing_hosts`].
+/// Applies the file. A file that drops hosts is refused; see [`apply_removing_hosts`].
 pub async fn apply(session: &Session, file: &ClusterFile, options: &RunOptions) -> Result<Outcome, Failure> {
     let report = run::run(session, file, options, Mode { releases: true, ..Mode::default() }).await?;
     report.iter().for_each(|report| crate::platform::announce(session, &file.cluster, report));
     Ok(report.map_or(Outcome::Cancelled, |report| Outcome::Applied(Box::new(report))))
 }
 
-/// Applies the file, and removes the hosts that it no longer names.
+/// Applies the file, and removes the hosts that it no longer lists.
 pub async fn apply_removing_hosts(
     session: &Session,
     file: &ClusterFile,

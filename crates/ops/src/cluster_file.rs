@@ -18,7 +18,7 @@ pub struct ClusterFile {
     pub path: PathBuf,
     pub text: String,
     pub cluster: Cluster,
-    /// This machine's directory for the cluster.
+    /// The cluster's state directory on this machine.
     pub directory: PathBuf,
     /// The hosts' credentials, resolved once so that a passphrase is not requested for each connection.
     pub(crate) targets: Arc<OnceLock<Vec<ssh::Target>>>,
@@ -33,12 +33,12 @@ impl ClusterFile {
         Ok(Self { path: path.to_owned(), text, cluster, directory, targets: Arc::default() })
     }
 
-    /// Validates a text that is not saved yet. `path` names it in errors.
+    /// Validates a text that is not saved yet. `path` is shown in errors.
     pub fn validate(path: &Path, text: &str) -> Result<Cluster, Failure> {
         parse(path, text, false)
     }
 
-    /// Another version, which may have other hosts.
+    /// Another version of the same file, which may have other hosts.
     pub(crate) fn version(&self, cluster: Cluster, text: String) -> Self {
         Self { path: self.path.clone(), text, cluster, directory: self.directory.clone(), targets: Arc::default() }
     }
@@ -49,7 +49,7 @@ impl ClusterFile {
         Ok(self.version(parse(&self.path, &text, true)?, text))
     }
 
-    /// Saves `next` over this version. `done` selects the advice if someone else has changed the file meanwhile.
+    /// Saves `next` over this version. `done` selects the hint if the file was modified concurrently.
     pub(crate) fn replace_with(&self, session: &Session, next: &Self, done: &str) -> Result<(), Failure> {
         if !files::replace(&self.path, &self.text, &next.text)? {
             return Err(self.changed_meanwhile(done));
@@ -62,14 +62,14 @@ impl ClusterFile {
         Failure::failed(Note::new("node-file-changed").with("path", self.path.display()).with("done", done))
     }
 
-    /// Fails if a name is not that of a host in this version.
+    /// Fails if a name is not a host in this version.
     pub fn require_hosts(&self, names: &[HostName]) -> Result<(), Failure> {
         let Some(unknown) = names.iter().find(|name| self.cluster.host(name).is_none()) else { return Ok(()) };
         let hosts = comma_separated(self.cluster.hosts.iter().map(|host| &host.name));
         Err(Failure::input(Note::new("node-unknown").with("host", unknown).with("hosts", hosts)))
     }
 
-    /// The failure of a run of this version. If it is stale, a front end can show the difference.
+    /// Converts the error of a run. If this version is stale, its text is included so that a front end can show a diff.
     pub(crate) fn failure(&self, error: runner::Error) -> Failure {
         match error {
             runner::Error::Noted(note) if note.code == code::FILE_STALE => {

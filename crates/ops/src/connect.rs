@@ -18,15 +18,15 @@ use crate::secrets;
 use crate::session::Session;
 use crate::settings::UnknownHostKeys;
 
-/// For a host to return the cluster state.
+/// The timeout for a host to return the cluster state.
 const STATE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Which hosts must accept the login and present their pinned key. An unreachable host is never an error here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Required {
-    /// For changes: the operator must examine a host that refuses before anything is done anywhere.
+    /// For changes: a host that refuses the connection must be examined before any host is changed.
     AllHosts,
-    /// For reading, or when a host is given up.
+    /// For reading, or when a lost host is removed.
     AnyHost,
 }
 
@@ -85,7 +85,7 @@ impl Session {
             UnknownHostKeys::Ask => OnUnknownKey::Ask,
             UnknownHostKeys::Refuse => OnUnknownKey::Refuse,
         };
-        // A bastion is seen before the hosts behind it, so each may need its own question.
+        // A bastion's key is seen before those of the hosts behind it, so each hop may need its own prompt.
         let mut questions = if unknown == UnknownHostKeys::Ask { ssh::config::MAX_JUMPS + 2 } else { 0 };
         loop {
             let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy)?);
@@ -127,7 +127,8 @@ impl Session {
         self.find_applied(file, required, limits, true).await
     }
 
-    /// The same with the default limits, for a workflow whose purpose is to change the file.
+    /// Like [`Self::connect_applied`] with the default limits, but reports no difference. For workflows that edit the
+    /// file.
     pub(crate) async fn connect_applied_quietly(
         &self,
         file: &ClusterFile,
@@ -177,7 +178,7 @@ impl Session {
         }
     }
 
-    /// The same, except that the file may name other engines.
+    /// Like [`Self::require_applied`], but ignores differences in `engines`.
     pub(crate) async fn require_applied_except_engines(&self, file: &ClusterFile) -> Result<(), Failure> {
         let Some((applied, state)) = differing_version(file, &mut self.connect(file).await?).await else {
             return Ok(());
@@ -187,7 +188,8 @@ impl Session {
     }
 }
 
-/// The SSH settings are each operator's own, so they are not a difference. `base` is the revision of `text`.
+/// A notice if `text` differs from the applied file. Each operator has their own SSH settings, so those are ignored.
+/// `base` is the revision that `text` is based on.
 pub(crate) fn difference(text: &str, base: Option<u64>, applied: &str, generation: u64) -> Option<Note> {
     let base = match base {
         Some(base) if base == generation => "current",
@@ -225,14 +227,14 @@ fn hosts(cluster: &Cluster) -> impl Iterator<Item = (&model::HostName, std::net:
 /// The SSH settings may have changed since the last `apply`, and the operator's file has the current ones.
 pub(crate) fn with_logins_of(mut applied: Cluster, file: &Cluster) -> Cluster {
     for host in &mut applied.hosts {
-        if let Some(now) = file.hosts.iter().find(|other| other.address == host.address) {
-            host.ssh = now.ssh.clone();
+        if let Some(current) = file.hosts.iter().find(|other| other.address == host.address) {
+            host.ssh = current.ssh.clone();
         }
     }
     applied
 }
 
-/// `destroy` keeps the journals of a cluster and forgets its hosts.
+/// `destroy` keeps a cluster's journals, but deletes its pinned host keys and `memory.json`.
 fn was_destroyed(directory: &Path) -> bool {
     let exists = |name| directory.join(name).exists();
     exists("runs") && !exists("known_hosts") && !exists("memory.json")
@@ -253,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_host_that_responds_at_a_new_address_suggests_a_move() {
+    fn a_pending_move_is_reported_only_if_the_host_responds_at_its_new_address() {
         let applied = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let (mut readdressed, mut renamed) = (applied.clone(), applied.clone());
         readdressed.hosts[0].address = [192, 0, 2, 1].into();
@@ -283,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_file_based_on_the_current_revision_has_pending_changes() {
+    fn the_difference_note_reports_whether_the_base_revision_is_current() {
         for (base, expected) in [(Some(1), "older"), (Some(2), "current"), (Some(3), "unknown"), (None, "unknown")] {
             assert_eq!(difference("mine", base, "theirs", 2).unwrap().args["base"], expected);
         }

@@ -26,16 +26,16 @@ use crate::frontend::Event;
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
-/// A dead host must not keep the others waiting.
+/// A short connect timeout, so that a dead host does not delay the others.
 const LIMITS: Limits = Limits { connect: Duration::from_millis(1500), ..crate::settings::QUICK_LIMITS };
 /// The new primary may first have to catch up and become synchronous.
 pub(crate) const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(70);
 const FAILOVER_TIMEOUT: Duration = Duration::from_secs(60);
-/// For the lease and the connections of a primary that has just failed to end.
+/// The time for the lease and the connections of a failed primary to expire.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(15);
-/// For a copy of all data.
+/// Long enough for a copy of all data.
 const REINIT_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
-/// An agent starts no attempt after its order has expired, which takes a minute.
+/// An agent starts no clone attempt after the command has expired, which takes a minute.
 const CLONE_RETRIES: Duration = Duration::from_secs(65);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -62,7 +62,7 @@ pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(Cluster, 
     Ok((applied.cluster, fleet))
 }
 
-/// The same, and fails unless the database is replicated.
+/// Like [`connect`], but fails unless the database is replicated.
 async fn connect_replicated(session: &Session, file: &ClusterFile) -> Result<(Cluster, Fleet), Failure> {
     let (cluster, fleet) = connect(session, file).await?;
     match cluster.database.as_ref().map(|database| &database.mode) {
@@ -122,7 +122,7 @@ pub async fn force_failover(session: &Session, file: &ClusterFile, to: Option<&s
     Ok(change)
 }
 
-/// Refuses while a primary that did not answer shows signs of life: it may have lost only its SSH path.
+/// Refuses while an unreachable primary appears to be alive: it may have lost only its SSH connectivity.
 async fn require_lost_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
     let alive = |members: &Statuses| {
         let replicas = Replicas::new(cluster, members);
@@ -153,10 +153,10 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     send_command(&fleet, &host, AgentRequest::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
     let copied = |now: &Statuses| Replicas::new(&cluster, now).receives(&host) && instance(now) != instance(&before);
-    let (ordered, is_abandoned) = (Instant::now(), AtomicBool::new(false));
+    let (requested_at, is_abandoned) = (Instant::now(), AtomicBool::new(false));
     let has_ended = |now: &Statuses| {
         let is_idle = now.get(&host).is_some_and(|status| status.server.up && !is_being_cloned(status));
-        let has_given_up = is_idle && instance(now) == instance(&before) && ordered.elapsed() > CLONE_RETRIES;
+        let has_given_up = is_idle && instance(now) == instance(&before) && requested_at.elapsed() > CLONE_RETRIES;
         is_abandoned.store(has_given_up, Ordering::Relaxed);
         has_given_up || copied(now)
     };
@@ -191,7 +191,7 @@ async fn confirm(session: &Session, warning: Note) -> Result<(), Failure> {
     session.confirm(&Preview::of(Level::Info, warning), Question::ChangeDatabase, Note::new("db-declined")).await
 }
 
-/// Returns the present and the next primary, once the order is accepted.
+/// Requests a switchover. Returns the current and the next primary once the command is accepted.
 pub(crate) async fn order_switchover(
     cluster: &Cluster,
     fleet: &Fleet,
@@ -206,24 +206,24 @@ pub(crate) async fn await_primary(
     cluster: &Cluster,
     fleet: &Fleet,
     host: &HostName,
-    limit: Duration,
+    timeout: Duration,
 ) -> Result<RoleChange, Note> {
     let is_primary = |members: &Statuses| members.get(host).is_some_and(|status| status.state == MemberState::Primary);
-    await_role(cluster, fleet, host, limit, is_primary).await
+    await_role(cluster, fleet, host, timeout, is_primary).await
 }
 
 async fn await_role(
     cluster: &Cluster,
     fleet: &Fleet,
     host: &HostName,
-    limit: Duration,
+    timeout: Duration,
     reached: impl Fn(&Statuses) -> bool + Send + Sync,
 ) -> Result<RoleChange, Note> {
-    if let Some(took) = runner::actions::database::poll_until(cluster, fleet, limit, reached).await {
+    if let Some(took) = runner::actions::database::poll_until(cluster, fleet, timeout, reached).await {
         return Ok(RoleChange { host: host.clone(), took });
     }
     let (members, _) = statuses(cluster, fleet).await;
-    Err(Replicas::new(cluster, &members).timeout_error(host, limit.as_secs()))
+    Err(Replicas::new(cluster, &members).timeout_error(host, timeout.as_secs()))
 }
 
 pub(crate) async fn warn_unless_synchronous(session: &Session, cluster: &Cluster, fleet: &Fleet, primary: &HostName) {

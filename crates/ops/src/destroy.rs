@@ -50,8 +50,8 @@ pub async fn destroy(
     Ok(destroyed)
 }
 
-/// Uninstalls the cluster from a host that was removed as lost and has come back. Such a host still acts as a member, and
-/// its engines prevent any other use of it.
+/// Uninstalls the cluster from a host that was removed as lost and has come back. Such a host still acts as a member,
+/// and its engines prevent any other use of it.
 pub async fn clean(
     session: &Session,
     file: &ClusterFile,
@@ -60,7 +60,7 @@ pub async fn clean(
 ) -> Result<UninstallResults, Failure> {
     let NewHost { name, address, .. } = host;
     refuse_member(&file.cluster, host)?;
-    // The file may lack a host that the cluster still counts on.
+    // The file may lack a host that the cluster still depends on.
     let (applied, fleet) = session.connect_applied(file, Required::AnyHost, Limits::default()).await?;
     refuse_member(&applied.cluster, host)?;
     // A single control host may have missed that the host was added.
@@ -71,33 +71,33 @@ pub async fn clean(
     drop(fleet);
 
     // A cluster of this host alone, with the SSH settings of the others.
-    let like = |other: &Host| Host {
+    let from_template = |other: &Host| Host {
         name: name.clone(),
         address: *address,
         external_address: host.external_address,
         service_addresses: host.service_addresses.clone(),
         ..other.clone()
     };
-    let hosts = file.cluster.hosts.first().map(like).into_iter().collect();
-    let alone = file.version(Cluster { hosts, ..file.cluster.clone() }, applied.text);
-    let mut fleet = session.connect(&alone).await?;
+    let hosts = file.cluster.hosts.first().map(from_template).into_iter().collect();
+    let single_host = file.version(Cluster { hosts, ..file.cluster.clone() }, applied.text);
+    let mut fleet = session.connect(&single_host).await?;
     if !fleet.absent.is_empty() {
         let note = Note::new("node-successor-silent").with("host", name).with("address", address);
         return Err(Failure::failed(fleet.explain(note)));
     }
     let note = Note::new("node-clean").with("host", name).with("cluster", &file.cluster.name);
     session.confirm_workflow(&Preview::of(Level::Info, note)).await?;
-    uninstall(session, &alone.cluster, &mut fleet, "clean", delete_data).await
+    uninstall(session, &single_host.cluster, &mut fleet, "clean", delete_data).await
 }
 
 async fn uninstall(
     session: &Session,
     cluster: &Cluster,
     fleet: &mut Fleet,
-    verb: &str,
+    command: &str,
     delete_data: bool,
 ) -> Result<UninstallResults, Failure> {
-    let (holder, run) = (session.settings.lock_holder(), runner::unique::name(verb));
+    let (holder, run) = (session.settings.lock_holder(), runner::unique::name(command));
     Ok(runner::actions::destroy::destroy(cluster, fleet, &holder, &run, delete_data).await?)
 }
 

@@ -20,7 +20,7 @@ use crate::frontend::{Event, Phase};
 use crate::preview::{Preview, Question, Section};
 use crate::session::Session;
 
-/// The final period of a fault, in which a capability's availability is judged.
+/// The final period of a fault, in which a capability's availability is evaluated.
 const EVALUATION_WINDOW_MS: u64 = 5000;
 /// The default duration of a partial fault, which is detected only after it has recurred.
 const PARTIAL_HOLD_S: u64 = 30;
@@ -34,7 +34,7 @@ const SLACK_MS: u64 = 30_000;
 pub enum Trials {
     /// Every combination of up to `order` faults.
     All { order: usize, hosts_only: bool },
-    /// Such as `stop etcd node1`.
+    /// Fault specifications such as `stop etcd node1`.
     Named(Vec<String>),
     /// Random faults for this long.
     Soak { minutes: u32, seed: u64 },
@@ -49,7 +49,7 @@ pub struct DrillOptions {
     pub expect_loss: bool,
     /// Include resets of hosts.
     pub allow_power: bool,
-    /// The lab, if the hosts run in one, for faults from outside of them.
+    /// The lab that runs the hosts, if any. It injects faults from outside the hosts.
     pub lab: Option<Box<dyn drill::Lab>>,
     /// The duration of each fault.
     pub hold_s: Option<u64>,
@@ -75,14 +75,14 @@ pub struct DrillOutcome {
 }
 
 pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions) -> Result<DrillOutcome, Failure> {
-    // Failovers must be over before the time that is judged.
-    let slow = file.cluster.glusterfs().is_some()
+    // Failovers must finish before the evaluation window.
+    let has_slow_failover = file.cluster.glusterfs().is_some()
         || file.cluster.nfs_server().is_some()
         || components::registry::name_servers(&file.cluster).is_some();
     // The platform's requests reach a lost node until Kubernetes has noticed it.
     let kubernetes = file.cluster.kubernetes.as_ref().filter(|it| it.install.is_some());
-    let of_platform = kubernetes.map(|it| it.failover_s.unwrap_or_default().max(model::Kubernetes::FAILOVER_S));
-    let hold_s = options.hold_s.or(of_platform).unwrap_or(if slow { 20 } else { 15 });
+    let platform_hold_s = kubernetes.map(|it| it.failover_s.unwrap_or_default().max(model::Kubernetes::FAILOVER_S));
+    let hold_s = options.hold_s.or(platform_hold_s).unwrap_or(if has_slow_failover { 20 } else { 15 });
     let (predictions, not_tested) = predict(&file.cluster, &options, hold_s)?;
     let is_partial = predictions.iter().any(|prediction| prediction.trial.is_partial());
     let hold_s = options.hold_s.unwrap_or(if is_partial { PARTIAL_HOLD_S.max(hold_s) } else { hold_s });
@@ -99,10 +99,10 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
     let directory = file.directory.join("drills").join(OffsetDateTime::now_utc().unix_timestamp().to_string());
     write_private(&directory.join("predictions.json"), &serde_json::to_vec_pretty(&predictions).unwrap_or_default())?;
     let hosts = Connector { session: session.clone(), file: file.clone(), runtime: Handle::current() };
-    let (hold_ms, kept_in) = (hold_s * 1000, directory.clone());
+    let (hold_ms, output_directory) = (hold_s * 1000, directory.clone());
     // The conductor times faults against client threads, and blocks meanwhile.
     let conduct = move || {
-        let (judged_ms, undo_after_ms) = (EVALUATION_WINDOW_MS.min(hold_ms / 2), hold_ms + SLACK_MS);
+        let (evaluation_ms, undo_after_ms) = (EVALUATION_WINDOW_MS.min(hold_ms / 2), hold_ms + SLACK_MS);
         let conductor = Conductor {
             cluster: &hosts.file.cluster,
             hosts: &hosts,
@@ -111,19 +111,19 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
             settings: Settings {
                 rounds: options.rounds,
                 hold_ms,
-                window_ms: judged_ms,
+                window_ms: evaluation_ms,
                 recovery_timeout_ms: RECOVERY_LIMIT_MS,
                 undo_after_ms,
             },
             pace: Pace::at_most_every(options.interval),
-            directory: kept_in,
+            directory: output_directory,
             holder: hosts.session.settings.lock_holder(),
             until: match options.trials {
                 Trials::Soak { minutes, .. } => Some(Instant::now() + Duration::from_secs(u64::from(minutes) * 60)),
                 _ => None,
             },
             stop: hosts.session.cancellation.clone(),
-            on_progress: Box::new(|moment| hosts.session.emit(Event::Drill(&moment))),
+            on_progress: Box::new(|event| hosts.session.emit(Event::Drill(&event))),
         };
         conductor.drill(predictions, not_tested)
     };
@@ -139,21 +139,21 @@ fn predict(
     options: &DrillOptions,
     hold_s: u64,
 ) -> Result<(Vec<Prediction>, Vec<NotTested>), Failure> {
-    let (means, rules) =
+    let (methods, rules) =
         (AllowedMethods { lab: options.lab.is_some(), power: options.allow_power }, components::capabilities(cluster));
     let predict =
         |trials: Vec<Trial>| trials.into_iter().map(|trial| Prediction::new(cluster, &rules, trial)).collect();
     let all: Vec<_> = match &options.trials {
         Trials::Saved(predictions) => predictions.clone(),
-        Trials::All { order, hosts_only } => predict(drill::trials(cluster, *order, !hosts_only, means)),
+        Trials::All { order, hosts_only } => predict(drill::trials(cluster, *order, !hosts_only, methods)),
         Trials::Named(faults) => {
-            let trials = faults.iter().map(|fault| drill::parse(fault, cluster, means)).collect::<Result<_, _>>();
+            let trials = faults.iter().map(|fault| drill::parse(fault, cluster, methods)).collect::<Result<_, _>>();
             predict(trials.map_err(|error| Failure::input(error.to_string()))?)
         }
         Trials::Soak { minutes, seed } => {
             // An upper bound: each trial takes at least as long as its fault.
             let count = usize::try_from(u64::from(*minutes) * 60 / hold_s).unwrap_or(0) + 1;
-            predict(drill::soak(cluster, *seed, count, means))
+            predict(drill::soak(cluster, *seed, count, methods))
         }
     };
     let is_allowed =
@@ -166,7 +166,7 @@ fn predict(
     Ok((allowed, omitted.into_iter().map(|it| NotTested { why: why(&it), what: it.trial.name }).collect()))
 }
 
-/// Trials end connections, so the conductor connects again before each.
+/// Trials break SSH connections, so the conductor reconnects before each one.
 struct Connector {
     session: Session,
     file: ClusterFile,
@@ -175,13 +175,13 @@ struct Connector {
 
 impl Hosts for Connector {
     fn connect(&self) -> Result<Fleet, Note> {
-        let other = |error: &str| Note::new("drill-no-hosts").with("error", error);
+        let generic_error = |error: &str| Note::new("drill-no-hosts").with("error", error);
         self.runtime.block_on(self.session.connect(&self.file)).map_err(|failure| match failure.reason {
             Reason::Note(note) => note,
             Reason::Host(host, note) => Note::new("at-host").with("host", host).with_note("error", &note),
-            Reason::Hosts(errors) => errors.into_iter().next().map_or_else(|| other("-"), |(_, note)| note),
-            Reason::Text(error) => other(&error),
-            _ => other("-"),
+            Reason::Hosts(errors) => errors.into_iter().next().map_or_else(|| generic_error("-"), |(_, note)| note),
+            Reason::Text(error) => generic_error(&error),
+            _ => generic_error("-"),
         })
     }
 }

@@ -14,8 +14,8 @@ use wire::engines::ImageSet;
 use crate::failure::Failure;
 use crate::session::Session;
 
-/// The source of the engines: `option` (images or `packages`), or else the one that the cluster file at `file` names.
-/// Updates `cluster` accordingly. `None`: the hosts keep their present source.
+/// The source of the engines: `option` (images or `packages`), or else the setting in the cluster file at `file`.
+/// Updates `cluster` accordingly. `None`: the hosts keep their current source.
 pub fn source(
     session: &Session,
     option: &[PathBuf],
@@ -25,38 +25,38 @@ pub fn source(
     // Relative to the cluster file, because both may be on a removable disk whose mount point varies.
     let locate =
         |path: &PathBuf| file.parent().unwrap_or(Path::new("")).join(expand_home(path, &session.settings.home));
-    let named: Vec<_> = match &cluster.engines {
+    let configured: Vec<_> = match &cluster.engines {
         Some(Engines::Image { paths, .. }) => paths.iter().map(locate).collect(),
         _ => vec![],
     };
     if option.is_empty() {
-        if named.is_empty() {
+        if configured.is_empty() {
             return Ok(cluster.engines.as_ref().map(|_| Source::Packages));
         }
-        let (present, absent): (Vec<_>, Vec<_>) = named.into_iter().partition(|path| path.exists());
+        let (present, absent): (Vec<_>, Vec<_>) = configured.into_iter().partition(|path| path.exists());
         let missing = absent.iter().map(|path| Note::new("engines-elsewhere").with("path", path.display())).collect();
         return Ok(Some(Source::Images { files: trusted(&present, cluster)?, missing }));
     }
-    let packages = matches!(option, [word] if word.as_os_str() == "packages");
-    let files = if packages { vec![] } else { trusted(option, cluster)? };
+    let uses_packages = matches!(option, [value] if value.as_os_str() == "packages");
+    let files = if uses_packages { vec![] } else { trusted(option, cluster)? };
     let differs = match &cluster.engines {
-        Some(Engines::Packages) => !packages,
-        Some(Engines::Image { .. }) => packages || files.iter().any(|given| is_overridden(given, &named)),
+        Some(Engines::Packages) => !uses_packages,
+        Some(Engines::Image { .. }) => uses_packages || files.iter().any(|given| is_overridden(given, &configured)),
         None => false,
     };
     if differs {
         session.warn_once(Note::new("engines-file-differs").with("path", file.display()));
     }
     let images = Engines::Image { paths: option.to_vec(), signer: cluster.signer().map(str::to_owned) };
-    cluster.engines = Some(if packages { Engines::Packages } else { images });
-    Ok(Some(if packages { Source::Packages } else { Source::Images { files, missing: vec![] } }))
+    cluster.engines = Some(if uses_packages { Engines::Packages } else { images });
+    Ok(Some(if uses_packages { Source::Packages } else { Source::Images { files, missing: vec![] } }))
 }
 
-/// Whether the next run could replace this image with one that the cluster file names.
-fn is_overridden(given: &ImageFile, named: &[PathBuf]) -> bool {
+/// Whether the next run could replace this image with one from the cluster file.
+fn is_overridden(given: &ImageFile, configured: &[PathBuf]) -> bool {
     let competes =
         |path: &PathBuf| open(path).ok().is_none_or(|other| other.image.architecture == given.image.architecture);
-    named.iter().all(|path| path.file_name() != given.path.file_name()) && named.iter().any(competes)
+    configured.iter().all(|path| path.file_name() != given.path.file_name()) && configured.iter().any(competes)
 }
 
 /// Opens the images, and checks them against each other and against the cluster file's signer.
@@ -70,7 +70,6 @@ fn trusted(paths: &[PathBuf], cluster: &Cluster) -> Result<Vec<ImageFile>, Failu
     }
 }
 
-/// Reads an image that a command names.
 pub fn open(path: &Path) -> Result<ImageFile, Failure> {
     engine_image::open(path).map_err(|e| Failure::input(e.note()))
 }

@@ -42,7 +42,7 @@ pub enum Reason {
     Hosts(Vec<(String, Note)>),
     Findings(Vec<Finding>),
     InvalidFile(Box<InvalidFile>),
-    /// The cluster has a newer file, which is the note's argument `diff`, than the `local` text.
+    /// The cluster stores a newer file than `local`. The note's `diff` argument contains the stored text.
     StaleFile {
         note: Note,
         local: String,
@@ -105,7 +105,7 @@ impl Failure {
         if let Reason::Note(note) = &self.reason { Some(note) } else { None }
     }
 
-    /// The reason as one note, for a result that lists what it lacks.
+    /// The reason as a single note, to explain an omission in a partial result.
     pub(crate) fn to_note(&self) -> Note {
         let text = |text: &dyn std::fmt::Display| Note::new(code::HOST_ERROR).with("error", text);
         let first = match &self.reason {
@@ -155,15 +155,15 @@ impl From<runner::Error> for Failure {
 
 /// Groups the hosts that report the same error.
 fn group_by_error(errors: &[ssh::Error]) -> Vec<(String, Note)> {
-    let mut said: Vec<(String, Note)> = Vec::new();
+    let mut groups: Vec<(String, Note)> = Vec::new();
     for error in errors {
         let (host, note) = (error.host().unwrap_or_default(), error.note());
-        match said.iter_mut().find(|(_, n)| *n == note) {
+        match groups.iter_mut().find(|(_, n)| *n == note) {
             Some((hosts, _)) => *hosts = format!("{hosts}, {host}"),
-            None => said.push((host.to_owned(), note)),
+            None => groups.push((host.to_owned(), note)),
         }
     }
-    said
+    groups
 }
 
 /// Whether the operator's credentials are at fault, rather than a host or the network.
@@ -207,13 +207,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hosts_with_the_same_fault_are_named_together() {
+    fn hosts_with_the_same_error_are_grouped() {
         let not_root = |host: &str, user: &str| ssh::Error::NotRoot { host: host.into(), user: user.into() };
         let errors = vec![not_root("a", "x"), not_root("b", "y"), not_root("c", "x")];
-        let Failure { kind, reason: Reason::Hosts(said), .. } = Failure::from(runner::Error::Hosts(errors)) else {
-            panic!("another message")
+        let Failure { kind, reason: Reason::Hosts(groups), .. } = Failure::from(runner::Error::Hosts(errors)) else {
+            panic!("unexpected reason")
         };
-        let hosts: Vec<_> = said.iter().map(|(hosts, _)| hosts.as_str()).collect();
+        let hosts: Vec<_> = groups.iter().map(|(hosts, _)| hosts.as_str()).collect();
         assert_eq!((kind, hosts), (Kind::Input, vec!["a, c", "b"]));
     }
 }

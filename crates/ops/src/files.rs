@@ -19,12 +19,10 @@ const MAX_JSON_BYTES: usize = 64 << 20;
 /// A key is a few lines.
 const MAX_KEY_BYTES: usize = 1 << 20;
 
-/// The text of a cluster file.
 pub fn cluster(path: &Path) -> Result<String, Failure> {
     text(path, model::MAX_BYTES, "file-unreadable", textfile::decode)
 }
 
-/// The text of a bundle's recipe.
 pub fn recipe(path: &Path) -> Result<String, Failure> {
     text(path, model::MAX_BYTES, "recipe-unreadable", textfile::decode)
 }
@@ -39,7 +37,7 @@ pub fn saved(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
     text(path, MAX_JSON_BYTES, unreadable, textfile::decode)
 }
 
-/// The text of a PEM file. Those that MySQL generates end with a NUL byte.
+/// The text of a PEM file. MySQL's PEM files end with a NUL byte.
 pub fn pem(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
     text(path, MAX_JSON_BYTES, unreadable, |bytes| {
         textfile::decode(bytes.strip_suffix(b"\0").filter(|rest| !rest.contains(&0)).unwrap_or(bytes))
@@ -52,53 +50,53 @@ pub fn json<T: serde::de::DeserializeOwned>(path: &Path, unreadable: &'static st
     parsed.map_err(|error| Failure::input(Note::new(unreadable).with("path", path.display()).with("error", error)))
 }
 
-/// The text of a key.
 pub fn key(path: &Path) -> Result<String, Failure> {
     text(path, MAX_KEY_BYTES, "key-unreadable", textfile::decode)
 }
 
 /// Fails if [`replace`] could not create its temporary file next to `path`.
 pub fn check_replaceable(path: &Path) -> Result<(), Failure> {
-    let tried =
+    let result =
         path.canonicalize().and_then(|path| Replacement::with_content(&path, b"", atomic_file::PRIVATE)).map(drop);
-    tried.map_err(|error| Note::new("file-unwritable").with("path", path.display()).with("error", error).into())
+    result.map_err(|error| Note::new("file-unwritable").with("path", path.display()).with("error", error).into())
 }
 
 /// Refuses to overwrite a non-empty file that is not HTML: the cluster file is easily passed as the output by mistake.
 pub fn check_html_destination(path: &Path) -> Result<(), Failure> {
-    let mut beginning = Vec::new();
-    let there = path.is_file() && File::open(path).and_then(|f| f.take(64).read_to_end(&mut beginning)).is_ok();
-    let page = String::from_utf8_lossy(&beginning).trim_start().to_ascii_lowercase().starts_with("<!doctype html");
-    if there && !beginning.is_empty() && !page {
+    let mut head = Vec::new();
+    let exists = path.is_file() && File::open(path).and_then(|f| f.take(64).read_to_end(&mut head)).is_ok();
+    let is_html = String::from_utf8_lossy(&head).trim_start().to_ascii_lowercase().starts_with("<!doctype html");
+    if exists && !head.is_empty() && !is_html {
         return Err(Failure::input(Note::new("file-is-no-page").with("path", path.display())));
     }
     Ok(())
 }
 
 /// Atomically replaces the text of a cluster file, preserving its encoding, owner and mode. Returns `false` and changes
-/// nothing if the file no longer contains `former`.
-pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
+/// nothing if the file no longer contains `expected`.
+pub fn replace(path: &Path, expected: &str, text: &str) -> Result<bool, Failure> {
     let replaced = || -> std::io::Result<bool> {
         // Replace the target of a symbolic link, not the link.
         let path = path.canonicalize()?;
         // Lock the directory, because the file gets a new inode. If that is unsupported, rely on the comparison.
         let _lock = path.parent().and_then(|folder| File::open(folder).ok()).filter(|folder| folder.lock().is_ok());
-        let present =
-            bytes(&path, model::MAX_BYTES)?.filter(|now| textfile::decode(now).is_ok_and(|now| now == former));
+        let present = bytes(&path, model::MAX_BYTES)?
+            .filter(|content| textfile::decode(content).is_ok_and(|content| content == expected));
         let Some(present) = present else { return Ok(false) };
-        let was = std::fs::metadata(&path)?;
+        let metadata = std::fs::metadata(&path)?;
         let next = Replacement::with_content(&path, &textfile::encode_like(&present, text), atomic_file::PRIVATE)?;
         let file = next.file();
         // Users other than root can preserve only a group that they belong to.
-        let _ = fchown(file, Some(was.uid()), Some(was.gid())).or_else(|_| fchown(file, None, Some(was.gid())));
-        file.set_permissions(was.permissions())?;
+        let _ = fchown(file, Some(metadata.uid()), Some(metadata.gid()))
+            .or_else(|_| fchown(file, None, Some(metadata.gid())));
+        file.set_permissions(metadata.permissions())?;
         next.commit().map(|()| true)
     };
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
     replaced().map_err(|e| Failure::failed(unwritable(e)))
 }
 
-/// Creates a cluster file. `false`: it exists already, and stays as it is.
+/// Creates a cluster file. Returns `false` and changes nothing if it already exists.
 pub fn create(path: &Path, text: &str) -> Result<bool, Failure> {
     let unwritable = |e| Failure::failed(Note::new("file-unwritable").with("path", path.display()).with("error", e));
     match atomic_file::create_new(path, text.as_bytes(), atomic_file::DEFAULT_MODE) {
@@ -107,7 +105,6 @@ pub fn create(path: &Path, text: &str) -> Result<bool, Failure> {
     }
 }
 
-/// Writes a report's page.
 pub fn write_html(path: &Path, page: &str) -> Result<(), Failure> {
     check_html_destination(path)?;
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
@@ -116,15 +113,16 @@ pub fn write_html(path: &Path, page: &str) -> Result<(), Failure> {
 
 fn text(
     path: &Path,
-    most: usize,
+    max_bytes: usize,
     unreadable: &'static str,
     decode: fn(&[u8]) -> Result<String, NotText>,
 ) -> Result<String, Failure> {
-    let about = |code: &'static str| Note::new(code).with("path", path.display());
-    let bytes = bytes(path, most).map_err(|e| Failure::input(about(unreadable).with("error", e)))?;
-    let bytes = bytes.ok_or_else(|| Failure::input(about("file-too-large").with("mib", most.div_ceil(1 << 20))))?;
+    let path_note = |code: &'static str| Note::new(code).with("path", path.display());
+    let bytes = bytes(path, max_bytes).map_err(|e| Failure::input(path_note(unreadable).with("error", e)))?;
+    let bytes =
+        bytes.ok_or_else(|| Failure::input(path_note("file-too-large").with("mib", max_bytes.div_ceil(1 << 20))))?;
     let not_text = |why: &str, line: usize, encoding: &str| {
-        let note = about("file-not-text").with("why", why).with("line", line).with("encoding", encoding);
+        let note = path_note("file-not-text").with("why", why).with("line", line).with("encoding", encoding);
         Failure::input(note)
     };
     let text = decode(&bytes).map_err(|e| match e {
@@ -142,17 +140,17 @@ fn text(
     }
 }
 
-/// Reads a file. `None` if it has more than `most` bytes.
-fn bytes(path: &Path, most: usize) -> std::io::Result<Option<Vec<u8>>> {
+/// Reads a file. `None` if it has more than `max_bytes` bytes.
+fn bytes(path: &Path, max_bytes: usize) -> std::io::Result<Option<Vec<u8>>> {
     // By convention, `-` is standard input.
     let file = File::open(if path == Path::new("-") { Path::new("/dev/stdin") } else { path })?;
     let metadata = file.metadata()?;
-    if metadata.is_file() && metadata.len() > most as u64 {
+    if metadata.is_file() && metadata.len() > max_bytes as u64 {
         return Ok(None);
     }
     let mut bytes = Vec::new();
-    file.take(most as u64 + 1).read_to_end(&mut bytes)?;
-    Ok((bytes.len() <= most).then_some(bytes))
+    file.take(max_bytes as u64 + 1).read_to_end(&mut bytes)?;
+    Ok((bytes.len() <= max_bytes).then_some(bytes))
 }
 
 #[cfg(test)]
@@ -175,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_overwrites_only_html_or_empty_files() {
+    fn write_html_overwrites_only_html_or_empty_files() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("file");
         for (before, written) in [("", true), ("<!DOCTYPE html>\n<p>old", true), ("kind: Cluster\n", false)] {

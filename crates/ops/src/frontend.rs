@@ -1,4 +1,4 @@
-//! The interface between a workflow and whatever presents it.
+//! The interface between a workflow and its front end.
 
 use std::path::Path;
 
@@ -35,7 +35,7 @@ pub struct SecretOrigin<'a> {
     pub cluster: &'a str,
     /// The key in the cluster file.
     pub key: &'a str,
-    /// How often this login has asked already: a passphrase was wrong, or belongs to another SSH key.
+    /// The number of earlier prompts for this login: a passphrase was wrong, or belongs to another SSH key.
     pub repetition: usize,
 }
 
@@ -62,7 +62,7 @@ pub enum Phase {
     UpgradeEngines,
     /// Cancellation takes effect before the next host.
     Reboot,
-    /// New hosts receive the engine image before any host leaves for them.
+    /// Copies the engine image to the new hosts before any host is removed.
     CopyImage,
     JoinSuccessors,
     /// Cancellation takes effect before the next host.
@@ -99,7 +99,7 @@ pub enum Phase {
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Event<'a> {
     PhaseStarted(&'a Phase),
-    /// Also after a failure.
+    /// Emitted even if the phase failed.
     PhaseEnded(&'a Phase),
     Message(&'a Message),
     /// A preview that needs no confirmation.
@@ -113,11 +113,11 @@ pub enum Event<'a> {
     Step(runner::Event),
     RunEnded {
         report: &'a Report,
-        /// Unreachable hosts that the plan has named already.
+        /// Unreachable hosts that the plan has already reported.
         announced: &'a [HostName],
         /// Components that a later run of the workflow deploys.
         deferred: &'a [&'static str],
-        /// Whether the workflow itself says how to resume an incomplete run.
+        /// Whether the workflow itself explains how to resume an incomplete run.
         explains_resumption: bool,
     },
     /// `total` is an estimate.

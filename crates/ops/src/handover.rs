@@ -1,4 +1,4 @@
-//! The input of the platform's own installer, once the cluster is healthy (R51-16).
+//! Generates the input for the platform's own installer, once the cluster is healthy (R51-16).
 
 use std::time::{Duration, Instant};
 
@@ -19,7 +19,7 @@ use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 use crate::{secrets, status};
 
-/// For a probe that has timed out to pass.
+/// How long probes that time out are retried.
 const SLOW_PROBE_GRACE: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -64,17 +64,17 @@ pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<Prepared, 
 /// Changes the platform's region records that point to a single host to the endpoints. Returns their number.
 pub async fn update_regions(session: &Session, file: &ClusterFile) -> Result<usize, Failure> {
     let mut fleet = connect_healthy(session, file).await?;
-    let (regions, tied) = Regions::host_bound_addresses(&file.cluster, &mut fleet).await?;
-    if tied.is_empty() {
+    let (regions, host_bound) = Regions::host_bound_addresses(&file.cluster, &mut fleet).await?;
+    if host_bound.is_empty() {
         return Ok(0);
     }
     let mut preview = Preview::default();
-    tied.iter().for_each(|record| preview.add(Level::Info, record.note("region-tied")));
+    host_bound.iter().for_each(|record| preview.add(Level::Info, record.note("region-tied")));
     session.confirm(&preview, Question::UpdateRegions, Note::new("region-declined")).await?;
-    for record in &tied {
+    for record in &host_bound {
         regions.update(&mut fleet, record).await?;
     }
-    Ok(tied.len())
+    Ok(host_bound.len())
 }
 
 async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet, Failure> {
@@ -82,9 +82,9 @@ async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet,
     session.require_applied(file).await?;
     let mut fleet = session.connect(file).await?;
     // The installer's files are needed most while the platform is missing or down.
-    let mut foundation = file.cluster.clone();
-    foundation.kubernetes.iter_mut().for_each(|kubernetes| kubernetes.install = None);
-    let health = session.cancellable(steady_health(&foundation, &mut fleet)).await?;
+    let mut without_platform = file.cluster.clone();
+    without_platform.kubernetes.iter_mut().for_each(|kubernetes| kubernetes.install = None);
+    let health = session.cancellable(steady_health(&without_platform, &mut fleet)).await?;
     if health.state == State::Healthy {
         return Ok(fleet);
     }
@@ -95,12 +95,13 @@ async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet,
 
 /// Probes again while a slow host explains why the cluster is not healthy.
 async fn steady_health(cluster: &Cluster, fleet: &mut Fleet) -> Health {
-    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SLOW_PROBE_GRACE));
+    let (started, mut slow_hosts) = (Instant::now(), SlowHosts::new(SLOW_PROBE_GRACE));
     loop {
-        let kept = runner::observe::health::stored_records(fleet, status::PROBE_TIMEOUT).await;
+        let records = runner::observe::health::stored_records(fleet, status::PROBE_TIMEOUT).await;
         let (health, reports) =
-            runner::observe::health::status_with_reports(cluster, fleet, kept, &mut None, status::PROBE_TIMEOUT).await;
-        let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && fleet.absent.is_empty();
+            runner::observe::health::status_with_reports(cluster, fleet, records, &mut None, status::PROBE_TIMEOUT)
+                .await;
+        let is_slow = slow_hosts.observe(started.elapsed(), &reports).is_some() && fleet.absent.is_empty();
         if health.state == State::Healthy || !is_slow {
             return health;
         }

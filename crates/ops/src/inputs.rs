@@ -1,6 +1,7 @@
 //! Loads everything that a cluster file refers to: engine images, secrets, service files and manifests.
 //!
-//! Runs, dry runs and the checks of later phases all get their [`ApplyOptions`] here, so none of them can omit an input.
+//! Runs, dry runs and the checks of later phases all get their [`ApplyOptions`] here, so none of them can omit an
+//! input.
 
 use components::kubernetes::authorities::Authorities;
 use runner::{ApplyOptions, Fleet};
@@ -26,15 +27,15 @@ pub(crate) async fn load(
     load_from(session, file, options, mode, None).await
 }
 
-/// Like [`load`], for a file whose hosts have not all joined yet. The deployed versions come from the `present` hosts.
+/// Like [`load`], for a file whose hosts have not all joined yet. The deployed versions come from `current_fleet`.
 pub(crate) async fn load_ahead(
     session: &Session,
     file: &ClusterFile,
     options: &RunOptions,
     mode: &Mode,
-    present: &Fleet,
+    current_fleet: &Fleet,
 ) -> Result<(ApplyOptions, Fleet), Failure> {
-    load_from(session, file, options, mode, Some(present.clone())).await
+    load_from(session, file, options, mode, Some(current_fleet.clone())).await
 }
 
 async fn load_from(
@@ -42,7 +43,7 @@ async fn load_from(
     file: &ClusterFile,
     options: &RunOptions,
     mode: &Mode,
-    mut present: Option<Fleet>,
+    mut current_fleet: Option<Fleet>,
 ) -> Result<(ApplyOptions, Fleet), Failure> {
     let mut inputs = validate(session, file, options, mode)?;
     let secrets = LocalSecrets::read(session, &file.cluster)?;
@@ -50,7 +51,7 @@ async fn load_from(
     let missing =
         mode.releases.then(|| platform::inputs::read(session, &file.path, &mut inputs.cluster)).transpose()?;
     let mut fleet = session.connect(file).await?;
-    let deployed = present.as_mut().unwrap_or(&mut fleet);
+    let deployed = current_fleet.as_mut().unwrap_or(&mut fleet);
     inputs.passwords.extend(secrets.complete(deployed).await?);
     sources.complete(session, &mut inputs.cluster, deployed).await?;
     if let Some(missing) = missing {

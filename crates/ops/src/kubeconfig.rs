@@ -34,10 +34,12 @@ impl Access {
     /// A user name and its prefix must fit a certificate's common name. The other names become parts of API paths.
     fn validate(&self) -> Result<(), Note> {
         let names = [("user", &self.user, "._@-", 56), ("role", &self.role, ".:_-", 253)].into_iter();
-        for (what, name, signs, length) in names.chain(self.namespace.iter().map(|name| ("namespace", name, "-", 63))) {
-            let is_allowed = |c: char| c.is_ascii_alphanumeric() || signs.contains(c);
+        for (what, name, punctuation, max_length) in
+            names.chain(self.namespace.iter().map(|name| ("namespace", name, "-", 63)))
+        {
+            let is_allowed = |c: char| c.is_ascii_alphanumeric() || punctuation.contains(c);
             if !name.starts_with(|c: char| c.is_ascii_alphanumeric())
-                || name.len() > length
+                || name.len() > max_length
                 || !name.chars().all(is_allowed)
             {
                 return Err(Note::new("kubeconfig-name").with("what", what).with("name", name));
@@ -54,7 +56,7 @@ async fn connect(session: &Session, file: &ClusterFile) -> Result<Fleet, Failure
     session.connect(file).await
 }
 
-/// Returns the kubeconfig and its certificate. The prefix keeps users apart from Kubernetes' own and from OIDC users.
+/// Returns the kubeconfig and its certificate. The prefix avoids collisions with built-in and OIDC users.
 async fn issue(
     cluster: &Cluster,
     fleet: &mut Fleet,
@@ -63,8 +65,8 @@ async fn issue(
     days: i64,
 ) -> Result<(Secret, String), Failure> {
     let (secrets, user) = (runner::observe::health::stored_secrets(fleet).await?, format!("quorate:{user}"));
-    let holder = Subject { days, ..Subject::client(&user, Some(group)) };
-    let (issued, ca) = authorities::client(&secrets, holder, OffsetDateTime::now_utc()).map_err(Failure::failed)?;
+    let subject = Subject { days, ..Subject::client(&user, Some(group)) };
+    let (issued, ca) = authorities::client(&secrets, subject, OffsetDateTime::now_utc()).map_err(Failure::failed)?;
     let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem| STANDARD.encode(pem));
     let text = kubeconfig(&cluster.name, &endpoint(cluster), &format!("{user}@{}", cluster.name), data);
     Ok((Secret::new(text), issued.chain))
@@ -134,7 +136,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_validated() {
+    fn invalid_user_role_and_namespace_names_are_rejected() {
         for (user, role, namespace, invalid) in [
             ("alice@example.com", "system:monitoring", Some("team-a"), ""),
             ("system:node:node1", "view", None, "user"),

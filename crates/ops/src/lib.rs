@@ -7,8 +7,9 @@
 //!
 //! This crate never prints, prompts, handles signals or builds a runtime. It needs a multi-threaded Tokio runtime.
 //! To stop a workflow, cancel the token given to [`Session::new`] and keep awaiting it: it ends at the next safe point,
-//! and its failure says how to resume. Workflows without phases, such as a switchover or entering maintenance, run to
-//! their end once started. Dropping a future is like killing the CLI: the hosts finish their steps and release the lock.
+//! and its failure explains how to resume. Workflows without phases, such as a switchover or entering maintenance,
+//! cannot be cancelled once started. Dropping a future is like killing the CLI: the hosts finish their steps and
+//! release the lock.
 
 mod action;
 pub mod apply;

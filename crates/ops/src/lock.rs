@@ -18,8 +18,8 @@ const FACTS_TIMEOUT: Duration = Duration::from_secs(3);
 impl Session {
     /// Runs `work` while no other run can start. `name` identifies the run on the hosts.
     ///
-    /// If no majority of the control hosts is online, `work` runs unlocked with a warning: no other run can get the lock
-    /// either, and the operation may be part of the repair.
+    /// If no majority of the control hosts is online, `work` runs unlocked with a warning: no other run can get the
+    /// lock either, and the operation may be part of the repair.
     pub(crate) fn exclusively<T>(
         &self,
         cluster: &Cluster,
@@ -44,24 +44,25 @@ impl Session {
         fleet: Fleet,
         name: &'static str,
     ) -> Result<Option<RunLockGuard>, Failure> {
-        let mut answering = fleet.clone();
-        let mut facts = runner::observe::facts::collect(cluster, &mut answering, FACTS_TIMEOUT, |_| vec![]).await.facts;
-        let needs_slow_hosts = require_reachable_majority(cluster, &answering).is_err()
+        let mut responsive = fleet.clone();
+        let mut facts =
+            runner::observe::facts::collect(cluster, &mut responsive, FACTS_TIMEOUT, |_| vec![]).await.facts;
+        let needs_slow_hosts = require_reachable_majority(cluster, &responsive).is_err()
             && require_reachable_majority(cluster, &fleet).is_ok();
         if needs_slow_hosts && self.if_locked != IfLocked::Proceed {
             self.checkpoint()?;
-            let limit = runner::observe::facts::FACTS_TIMEOUT;
-            self.report(Level::Progress, Note::new("lock-waiting").with("seconds", limit.as_secs()));
-            answering = fleet;
-            facts = runner::observe::facts::collect(cluster, &mut answering, limit, |_| vec![]).await.facts;
+            let timeout = runner::observe::facts::FACTS_TIMEOUT;
+            self.report(Level::Progress, Note::new("lock-waiting").with("seconds", timeout.as_secs()));
+            responsive = fleet;
+            facts = runner::observe::facts::collect(cluster, &mut responsive, timeout, |_| vec![]).await.facts;
         }
         self.checkpoint()?;
-        match RunLockGuard::take(cluster, &answering, &facts, self.settings.lock_holder(), runner::unique::name(name))
+        match RunLockGuard::take(cluster, &responsive, &facts, self.settings.lock_holder(), runner::unique::name(name))
             .await
         {
             Ok(lock) => Ok(Some(lock)),
             Err(refusal) => {
-                self.report(Level::Warning, bypass(cluster, &answering.absent, refusal, self.if_locked)?);
+                self.report(Level::Warning, bypass(cluster, &responsive.absent, refusal, self.if_locked)?);
                 Ok(None)
             }
         }
@@ -104,21 +105,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_offline_hosts_or_the_operator_bypass_the_lock_and_never_silently() {
+    fn lock_bypass_warns_and_needs_an_offline_majority_or_an_override() {
         use IfLocked::{Proceed, Refuse, SuggestOverride};
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let timeout = |phase: &str| {
             Note::new(code::HOST_UNREACHABLE).with_note("error", &Note::new(code::SSH_TIMEOUT).with("phase", phase))
         };
-        let (off, slow_login, slow) = (timeout("connect"), timeout("login"), Note::new(code::HOST_SILENT));
-        let (few, held) = ("lock-no-majority", code::LOCK_HELD);
+        let (offline, slow_login, slow) = (timeout("connect"), timeout("login"), Note::new(code::HOST_SILENT));
+        let (no_majority, held) = ("lock-no-majority", code::LOCK_HELD);
         for (reasons, refusal, if_locked, expected) in [
-            (vec![&off, &off], few, Refuse, Ok("lock-skipped")),
-            (vec![&off, &slow], few, Refuse, Err(few)),
-            (vec![&slow_login, &slow_login], few, SuggestOverride, Err("lock-override-slow")),
-            (vec![&slow, &slow], few, Proceed, Ok("lock-skipped")),
-            (vec![], few, Refuse, Err(few)),
-            (vec![&off, &off], held, SuggestOverride, Err("lock-override")),
+            (vec![&offline, &offline], no_majority, Refuse, Ok("lock-skipped")),
+            (vec![&offline, &slow], no_majority, Refuse, Err(no_majority)),
+            (vec![&slow_login, &slow_login], no_majority, SuggestOverride, Err("lock-override-slow")),
+            (vec![&slow, &slow], no_majority, Proceed, Ok("lock-skipped")),
+            (vec![], no_majority, Refuse, Err(no_majority)),
+            (vec![&offline, &offline], held, SuggestOverride, Err("lock-override")),
             (vec![], held, Proceed, Ok("lock-ignored")),
         ] {
             let absent: BTreeMap<_, _> =

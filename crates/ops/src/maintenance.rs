@@ -1,4 +1,4 @@
-//! Takes hosts out of service and returns them.
+//! Takes hosts out of service and back into service.
 
 use std::time::Duration;
 
@@ -19,7 +19,7 @@ use crate::pod_network;
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
-/// For agents to yield their roles, and for others to take over.
+/// The time for agents to yield their roles, and for others to take over.
 const HANDOVER_TIMEOUT: Duration = Duration::from_secs(30);
 /// The name under which the run lock is held.
 const LOCK_RUN_NAME: &str = "maintenance";
@@ -103,7 +103,7 @@ async fn confirm_and_hand_over(
     } else {
         let preview = preview(cluster, hosts, &outage);
         session.confirm(&preview, Question::AcceptOutage, Note::new("maintenance-declined")).await?;
-        // Another host may have failed, or entered maintenance, while the question was open.
+        // Another host may have failed, or entered maintenance, during the confirmation prompt.
         let confirmed = outage;
         outage = acceptable_outage(session, cluster, hosts, fleet).await?;
         if !outage.subjects.is_subset(&confirmed.subjects) {
@@ -121,8 +121,8 @@ async fn check_stop(
     hosts: &[HostName],
     fleet: &mut Fleet,
 ) -> Result<(), Box<Refusal>> {
-    let of_network = pod_network::stop_refusal(session, cluster, hosts, fleet).await;
-    pod_network::add_refusal(maintenance::check_stop(cluster, hosts, fleet).await, of_network)
+    let network_refusal = pod_network::stop_refusal(session, cluster, hosts, fleet).await;
+    pod_network::add_refusal(maintenance::check_stop(cluster, hosts, fleet).await, network_refusal)
 }
 
 async fn acceptable_outage(
@@ -138,7 +138,7 @@ async fn acceptable_outage(
     }
 }
 
-/// Says whether `--force` overrides the refusal.
+/// Converts the refusal to a failure that explains whether `--force` overrides it.
 fn explain(Refusal { note, cause }: Refusal, hosts: &[HostName]) -> Failure {
     Failure::failed(match cause {
         Cause::Busy => note,
@@ -150,13 +150,13 @@ fn explain(Refusal { note, cause }: Refusal, hosts: &[HostName]) -> Failure {
 }
 
 fn preview(cluster: &Cluster, hosts: &[HostName], outage: &Outage) -> Preview {
-    let about = |note: Note, subjects| describe(note.with("hosts", comma_separated(hosts)), subjects);
+    let with_subjects = |note: Note, subjects| describe(note.with("hosts", comma_separated(hosts)), subjects);
     let only_copies = outage.only_copies();
-    let mut preview = Preview::of(Level::Caution, about(Note::new("maintenance-outage"), &outage.subjects));
+    let mut preview = Preview::of(Level::Caution, with_subjects(Note::new("maintenance-outage"), &outage.subjects));
     if !only_copies.is_empty() {
-        preview.add(Level::Caution, about(Note::new("maintenance-only-copy"), &only_copies));
+        preview.add(Level::Caution, with_subjects(Note::new("maintenance-only-copy"), &only_copies));
     }
-    // Its lease controller first gives the lease up, in case another host can take it.
+    // The service restarts because its lease controller first releases the lease, in case another host can take it.
     let is_stranded =
         |s: &&Service| s.is_singleton() && outage.strands(cluster, &wire::singleton::leader_role(&s.name));
     let singletons = cluster.services.iter().filter(is_stranded);
@@ -165,7 +165,8 @@ fn preview(cluster: &Cluster, hosts: &[HostName], outage: &Outage) -> Preview {
     preview
 }
 
-/// Lists the hosts as drained or in maintenance, and waits for their roles to move, except those of an `accepted` outage.
+/// Lists the hosts as drained or in maintenance, and waits for their roles to move, except those of an `accepted`
+/// outage.
 async fn hand_over(
     session: &Session,
     cluster: &Cluster,
@@ -175,23 +176,30 @@ async fn hand_over(
     accepted: &Outage,
 ) -> Result<(), Failure> {
     let quiet = purpose == Purpose::Stop;
-    let former = maintenance::entries(fleet).await;
-    let (mut list, since_ms) = (without(&former, hosts), runner::observe::facts::now_ms());
-    let by = &session.settings.operator;
-    list.extend(hosts.iter().map(|host| MaintenanceEntry { host: host.to_string(), since_ms, by: by.clone(), quiet }));
+    let previous = maintenance::entries(fleet).await;
+    let (mut list, since_ms) = (without(&previous, hosts), runner::observe::facts::now_ms());
+    let operator = &session.settings.operator;
+    list.extend(hosts.iter().map(|host| MaintenanceEntry {
+        host: host.to_string(),
+        since_ms,
+        by: operator.clone(),
+        quiet,
+    }));
     if !quiet && cluster.hosts.iter().all(|host| is_listed(&list, &host.name)) {
         return Err(Note::new("drain-nobody-left").into());
     }
-    let before = maintenance::active_roles(cluster, fleet).await;
+    let previous_roles = maintenance::active_roles(cluster, fleet).await;
     session.checkpoint()?;
     maintenance::store(fleet, &list).await?;
     if let Err(why) = maintenance::drain(cluster, hosts, fleet).await {
         // A host that still has its pods must not look as if it may be stopped.
-        maintenance::store(fleet, &former).await?;
+        maintenance::store(fleet, &previous).await?;
         return Err(why.into());
     }
     if let Some((host, roles)) =
-        maintenance::wait_for_handover(cluster, fleet, hosts, &before, accepted, HANDOVER_TIMEOUT).await.pop_first()
+        maintenance::wait_for_handover(cluster, fleet, hosts, &previous_roles, accepted, HANDOVER_TIMEOUT)
+            .await
+            .pop_first()
     {
         let note =
             Note::new("maintenance-still-leads").with("host", host).with("leads", Vec::from_iter(roles).join(", "));
@@ -217,13 +225,13 @@ async fn hand_over(
 pub struct Exited {
     /// All hosts that were in maintenance or drained before.
     pub previous: Vec<MaintenanceEntry>,
-    /// Selected hosts that learn of the change when they are reachable again.
+    /// Selected hosts that receive the change when they are reachable again.
     pub unreachable: Vec<HostName>,
 }
 
 impl Exited {
-    /// The messages of the result, by identifier, each with the selected `hosts` that it applies to. `purpose` is the
-    /// one that the operator named; the other one ends too.
+    /// The IDs of the result's messages, each with the selected `hosts` that it applies to. `purpose` is the one that
+    /// the operator requested; exiting ends both a drain and a stop.
     pub fn messages(&self, hosts: &[HostName], purpose: Purpose) -> Vec<(&'static str, String)> {
         let (listed, others) = hosts.iter().partition(|host| is_listed(&self.previous, host));
         let was_stopped = |host: &&HostName| self.previous.iter().any(|entry| entry.quiet && entry.host == host.0);
@@ -238,11 +246,11 @@ impl Exited {
     }
 }
 
-/// Lets the hosts take active roles again. No role moves back because of that.
+/// Lets the hosts take active roles again. Roles do not move back automatically.
 pub async fn exit(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Exited, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
     let previous = maintenance::entries(&mut fleet).await;
-    // An earlier release left hosts in maintenance that it removed.
+    // Earlier releases left removed hosts in the maintenance list.
     applied.require_hosts(&hosts.iter().filter(|host| !is_listed(&previous, host)).cloned().collect::<Vec<_>>())?;
     require_any_host(&fleet)?;
     session.checkpoint()?;
@@ -250,21 +258,22 @@ pub async fn exit(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> 
     Ok(Exited { previous, unreachable: hosts.iter().filter(|host| fleet.absent.contains_key(host)).cloned().collect() })
 }
 
-/// Fails if stopping these hosts now would cause an outage, or cost a protected quorum set of pods its quorum. Reports
+/// Fails if stopping these hosts now would cause an outage, or break the quorum of a protected set of pods. Reports
 /// and returns the impact on other pods. Changes nothing.
 pub async fn ok_to_stop(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Impact, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
     applied.require_hosts(hosts)?;
-    let infrastructure =
+    let guard_refusal =
         check_stop(session, &applied.cluster, hosts, &mut fleet).await.err().map(|refusal| refusal.note);
-    // After the probes: a host that was too busy to answer them may still serve, although the guard saw nothing to lose.
-    if let Some(off) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
-        return Err(Failure::failed(Note::new("stop-is-off").with("host", off)));
+    // Check this after the probes: a host that was too busy to answer them may still serve clients, although the guard
+    // counted it as down.
+    if let Some(unreachable) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
+        return Err(Failure::failed(Note::new("stop-is-off").with("host", unreachable)));
     }
     let impact = warn_of_pods(session, &applied.cluster, hosts, &mut fleet).await;
-    if let Some(refusal) = infrastructure {
-        if let Some(of_pods) = impact.refusal {
-            session.report(Level::Notice, of_pods);
+    if let Some(refusal) = guard_refusal {
+        if let Some(pod_refusal) = impact.refusal {
+            session.report(Level::Notice, pod_refusal);
         }
         return Err(runner::Error::from(refusal).into());
     }
@@ -275,8 +284,8 @@ pub async fn ok_to_stop(session: &Session, file: &ClusterFile, hosts: &[HostName
     Ok(impact)
 }
 
-/// Maintenance only warns of a quorum loss: a set with two members on one host would otherwise block that host's reboots
-/// permanently.
+/// Maintenance only warns of a quorum loss: a set with two members on one host would otherwise block that host's
+/// reboots permanently.
 async fn warn_of_pods(session: &Session, cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Impact {
     let impact = runner::observe::placement::impact(cluster, hosts, fleet).await;
     for note in &impact.notes {
@@ -310,7 +319,7 @@ fn warn_of_backups(session: &Session, cluster: &Cluster, stopped: &[HostName]) {
     }
 }
 
-/// No capability needs the backups, so no refusal mentions them.
+/// No capability depends on backups, so the quorum guard does not report that they stop.
 fn backups_stop(cluster: &Cluster, stopped: &[HostName]) -> Option<Note> {
     let Some(BackupDestination::Directory { host, .. }) = cluster.backup_destination() else { return None };
     stopped.contains(host).then(|| Note::new("stop-has-backups").with("host", host))

@@ -13,14 +13,14 @@ use crate::session::Session;
 #[derive(Debug, Serialize)]
 pub struct Planned {
     pub plan: Plan,
-    /// The cluster as it was applied last, for [`crate::Tolerance`].
+    /// The last applied cluster, for [`crate::Tolerance`].
     #[serde(skip)]
     pub applied: Option<Cluster>,
 }
 
 /// Observes the hosts and plans. Changes nothing.
 pub async fn plan(session: &Session, file: &ClusterFile, options: &RunOptions) -> Result<Planned, Failure> {
-    // Before connecting, because it holds even if the hosts are unreachable.
+    // Report this before connecting, because it applies even if the hosts are unreachable.
     if let Some(note) = run::undeployable(&file.cluster) {
         session.report(Level::Notice, note);
     }

@@ -16,7 +16,7 @@ use crate::connect::Required;
 use crate::failure::Failure;
 use crate::session::{Session, boxed};
 
-/// For the network plugin and DNS of a node that has just booted.
+/// The time for the network plugin and DNS to start on a node that has just booted.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -29,7 +29,7 @@ pub(crate) async fn check(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fle
     impairments.into_iter().find(|it| it.capability == Capability::Workloads)
 }
 
-/// Names the failed workers that may receive the pods of `hosts`. `cordoned` workers receive none.
+/// Lists the failed workers that may receive the pods of `hosts`. `cordoned` workers receive none.
 pub(crate) fn warning(network: &Impairment, hosts: &[HostName], cordoned: &[HostName]) -> Option<Note> {
     let targets: Vec<_> =
         network.failed.iter().filter(|host| !hosts.contains(host) && !cordoned.contains(host)).collect();
@@ -47,8 +47,8 @@ pub(crate) async fn warn(session: &Session, cluster: &Cluster, hosts: &[HostName
     true
 }
 
-/// Like [`warn`], and refuses to stop the last workers that pass the check. A refusal rests on a second check, so that a
-/// brief failure does not cause one.
+/// Like [`warn`], and refuses to stop the last workers that pass the check. It checks twice, so that a brief failure
+/// does not cause a refusal.
 pub(crate) async fn stop_refusal(
     session: &Session,
     cluster: &Cluster,
@@ -96,8 +96,8 @@ mod tests {
     }
 
     #[test]
-    fn the_warning_names_the_failed_workers_that_may_receive_pods() {
-        for (failed, stopped, cordoned, named) in [
+    fn the_warning_lists_the_failed_workers_that_may_receive_pods() {
+        for (failed, stopped, cordoned, expected) in [
             ("", "a", "", None),
             ("b", "a", "", Some("b")),
             ("b", "b", "", None),
@@ -106,17 +106,23 @@ mod tests {
         ] {
             let network = Impairment { capability: Capability::Workloads, failed: hosts(failed), passed: hosts("a") };
             let note = warning(&network, &hosts(stopped), &hosts(cordoned));
-            assert_eq!(note.as_ref().map(|note| note.args["hosts"].as_str()), named, "{failed}; {stopped}; {cordoned}");
+            assert_eq!(
+                note.as_ref().map(|note| note.args["hosts"].as_str()),
+                expected,
+                "{failed}; {stopped}; {cordoned}"
+            );
         }
     }
 
     #[test]
-    fn a_refusal_is_an_acceptable_outage_and_never_weakens_the_guard() {
-        let of_network = || Some(Note::new("stop-loses"));
+    fn a_network_refusal_can_be_forced_but_does_not_override_the_guard() {
+        let network_refusal = || Some(Note::new("stop-loses"));
         assert_eq!(add_refusal(Ok(()), None), Ok(()));
-        let Cause::Outage(outage) = add_refusal(Ok(()), of_network()).unwrap_err().cause else { panic!("no outage") };
+        let Cause::Outage(outage) = add_refusal(Ok(()), network_refusal()).unwrap_err().cause else {
+            panic!("no outage")
+        };
         assert_eq!(outage.subjects.iter().map(Subject::id).collect::<Vec<_>>(), ["workloads"]);
         let busy = Err(Refusal::busy(Note::new("restore-under-way")));
-        assert_eq!(add_refusal(busy.clone(), of_network()), busy);
+        assert_eq!(add_refusal(busy.clone(), network_refusal()), busy);
     }
 }

@@ -26,12 +26,12 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
     let (loaded, mut fleet) = inputs::load(session, file, &options, &Mode::default()).await?;
     let ApplyOptions { mut cluster, engines: source, passwords, .. } = loaded;
     let files = engines::files(source.as_ref());
-    let rooms = files.iter().map(|it| ImageSpace {
+    let image_spaces = files.iter().map(|it| ImageSpace {
         digest: &it.image.digest,
         bytes: it.bytes,
         architecture: it.image.architecture,
     });
-    let rooms: Vec<_> = rooms.collect();
+    let image_spaces: Vec<_> = image_spaces.collect();
     if source.is_none()
         && runner::observe::health::stored_state_and_progress(&mut fleet, QUERY_TIMEOUT)
             .await
@@ -42,21 +42,20 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
         cluster.engines = Some(model::Engines::Image { paths: vec![], signer: None });
     }
     let cluster = &cluster;
-    let besides = |_: &_| rooms.iter().copied().flat_map(ImageSpace::queries).collect();
-    let (facts, clocks) = query_hosts(cluster, &mut fleet, &passwords, besides).await;
+    let extra_queries = |_: &_| image_spaces.iter().copied().flat_map(ImageSpace::queries).collect();
+    let (facts, clocks) = query_hosts(cluster, &mut fleet, &passwords, extra_queries).await;
     let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
     for note in engines::missing(source.as_ref()) {
-        let held = facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
-        let severity = if held { Severity::Info } else { Severity::Error };
+        let has_stored_image = facts.values().any(|f| f.state.as_ref().is_some_and(|state| state.engines.is_some()));
+        let severity = if has_stored_image { Severity::Info } else { Severity::Error };
         findings.push(Finding { severity, host: None, note: note.clone() });
     }
-    findings.extend(rooms.iter().flat_map(|room| room.findings(&facts)));
+    findings.extend(image_spaces.iter().flat_map(|space| space.findings(&facts)));
     let state = runner::state::revision::newest(&facts);
     runner::save_base_if_current(&file.directory, &file.text, state);
-    let remembered =
-        state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
+    let stored = state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
     let given: Vec<_> = files.iter().map(|it| &it.image).collect();
-    match preflight::select_images(cluster, &facts, remembered, &given) {
+    match preflight::select_images(cluster, &facts, stored, &given) {
         Ok(images) => {
             findings.extend(images.iter().flat_map(|images| preflight::image_refusals(cluster, &facts, images)))
         }
@@ -66,17 +65,17 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
     Ok(findings)
 }
 
-/// Returns the facts for preflight and the queries in `besides`, and how many milliseconds each host's clock is ahead.
+/// Returns the facts for preflight and `extra_queries`, and how many milliseconds each host's clock is ahead.
 pub async fn query_hosts(
     cluster: &Cluster,
     fleet: &mut Fleet,
     passwords: &BTreeMap<String, Secret>,
-    besides: impl Fn(&Host) -> Vec<FactQuery>,
+    extra_queries: impl Fn(&Host) -> Vec<FactQuery>,
 ) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, i64>) {
     // Measure the clocks first: the slow queries of the second round would distort the result.
     let clocks = runner::observe::facts::collect(cluster, fleet, QUERY_TIMEOUT, |_| vec![]).await.skew_ms;
     let queries = |host: &Host| {
-        let queries = preflight::queries(cluster, host).into_iter().chain(besides(host));
+        let queries = preflight::queries(cluster, host).into_iter().chain(extra_queries(host));
         queries.map(|query| runner::credentials::secrets::fill_query(query, passwords)).collect()
     };
     (runner::observe::facts::collect(cluster, fleet, QUERY_TIMEOUT, queries).await.facts, clocks)

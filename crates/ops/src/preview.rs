@@ -1,4 +1,4 @@
-//! What a workflow is about to do, as a document that any front end can render.
+//! A workflow's intended changes, as a document that any front end can render.
 
 use drill::{NotTested, Prediction};
 use model::{Cluster, HostName};
@@ -16,11 +16,11 @@ use crate::failure::Failure;
 pub enum Level {
     /// Part of a preview or a result.
     Info,
-    /// The same, as the start of a new paragraph.
+    /// Like `Info`, but starts a new paragraph.
     Paragraph,
     /// A consequence that the operator must weigh.
     Caution,
-    /// What is happening now, or advice.
+    /// The current activity, or advice.
     Progress,
     /// A circumstance that changes the meaning of the result.
     Notice,
@@ -44,8 +44,9 @@ pub struct Tolerance {
 
 impl Tolerance {
     pub fn calculate(before: Option<&Cluster>, after: &Cluster) -> Result<Self, Failure> {
-        let of = |cluster| survey(cluster, &Default::default()).map_err(|error| Failure::failed(error.to_string()));
-        Ok(Self { after: of(after)?, before: before.map(of).transpose()? })
+        let survey_of =
+            |cluster| survey(cluster, &Default::default()).map_err(|error| Failure::failed(error.to_string()));
+        Ok(Self { after: survey_of(after)?, before: before.map(survey_of).transpose()? })
     }
 }
 
@@ -71,14 +72,13 @@ pub enum Section {
     },
 }
 
-/// The sections in the order in which they are to be read.
+/// The sections in display order.
 #[derive(Debug, Default, Serialize)]
 pub struct Preview {
     pub sections: Vec<Section>,
 }
 
 impl Preview {
-    /// A preview that consists of one message.
     pub(crate) fn of(level: Level, note: Note) -> Self {
         Self { sections: vec![Section::Message(Message { level, note })] }
     }

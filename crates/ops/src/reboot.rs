@@ -23,7 +23,7 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(600);
 /// The time for a host to boot, which may include a long memory test.
 const BOOT_TIMEOUT: Duration = Duration::from_secs(1200);
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(600);
-/// For how long SSH errors count as part of the reboot: sshd resets connections while it stops and starts.
+/// How long SSH errors are tolerated during a reboot: sshd resets connections while it stops and starts.
 const SSH_GRACE: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -34,20 +34,21 @@ pub async fn reboot(session: &Session, file: &ClusterFile, hosts: &[HostName]) -
     session.phase(Phase::Reboot, one_at_a_time(session, file, hosts)).await
 }
 
-/// Fails unless each of these hosts can be rebooted in its turn.
+/// Fails unless each of these hosts can be rebooted in sequence.
 pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostName]) -> Result<Preview, Failure> {
     let (applied, mut fleet) = maintenance::connect(session, file).await?;
     applied.require_hosts(hosts)?;
-    if let Some(off) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
-        return Err(Failure::failed(fleet.explain(Note::new("stop-is-off").with("host", off))));
+    if let Some(unreachable) = hosts.iter().find(|host| fleet.absent.contains_key(host)) {
+        return Err(Failure::failed(fleet.explain(Note::new("stop-is-off").with("host", unreachable))));
     }
     if hosts.len() > 1 && !fleet.absent.is_empty() {
         return Err(fleet.explain(Note::new("reboot-needs-all")).into());
     }
-    let listed = runner::actions::maintenance::entries(&mut fleet).await;
-    let mut stoppable: Vec<_> = listed.iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect();
+    let maintenance_entries = runner::actions::maintenance::entries(&mut fleet).await;
+    let mut stoppable: Vec<_> =
+        maintenance_entries.iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect();
     let network = pod_network::check(&applied.cluster, hosts, &mut fleet).await;
-    // A failed worker that is rebooted earlier may be repaired by that. The check is repeated before each host.
+    // An earlier reboot may repair a failed worker. The check is repeated before each host.
     let mut may_recover = false;
     for host in hosts {
         // A reboot ends the maintenance of its host.
@@ -62,10 +63,10 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
             may_recover = network.failed.iter().any(|failed| host.contains(failed));
         }
     }
-    let ending = listed.iter().filter(|entry| hosts.iter().any(|host| host.0 == entry.host));
+    let ending_entries = maintenance_entries.iter().filter(|entry| hosts.iter().any(|host| host.0 == entry.host));
     let mut preview = Preview::default();
-    preview.add_cautions(ending.map(|entry| Note::new("reboot-ends-maintenance").with("host", &entry.host)));
-    let cordoned: Vec<_> = listed.iter().map(|entry| HostName::from(entry.host.as_str())).collect();
+    preview.add_cautions(ending_entries.map(|entry| Note::new("reboot-ends-maintenance").with("host", &entry.host)));
+    let cordoned: Vec<_> = maintenance_entries.iter().map(|entry| HostName::from(entry.host.as_str())).collect();
     preview.add_cautions(network.and_then(|network| pod_network::warning(&network, hosts, &cordoned)));
     if let Some(placement) = runner::observe::placement::read(&applied.cluster, &fleet).await {
         let refusals = hosts.iter().filter_map(|host| placement.impact(std::slice::from_ref(host), &stoppable).refusal);
@@ -81,20 +82,22 @@ pub(crate) async fn one_at_a_time(
 ) -> Result<Health, Failure> {
     let mut health = status::health(session, file).await?;
     for (done, host) in hosts.iter().enumerate() {
-        let halt = |failure| with_remaining(failure, hosts, done);
+        let with_hint = |failure| with_remaining(failure, hosts, done);
         if done > 0 {
-            pod_network::await_recovery(session, file, host).await.map_err(halt)?;
+            pod_network::await_recovery(session, file, host).await.map_err(with_hint)?;
         }
         if session.is_cancelled() {
             return Err(Failure::cancelled(
                 Note::new("reboot-stopped").with("hosts", as_argument(hosts.iter().skip(done))),
             ));
         }
-        // A stop takes effect between hosts, so that none stays in maintenance.
-        let whole = session.ignoring_cancellation();
-        maintenance::enter(&whole, file, std::slice::from_ref(host), Purpose::Stop).await.map_err(halt)?;
+        // Cancellation takes effect between hosts, so that no host stays in maintenance.
+        let uninterruptible = session.ignoring_cancellation();
+        maintenance::enter(&uninterruptible, file, std::slice::from_ref(host), Purpose::Stop)
+            .await
+            .map_err(with_hint)?;
         restart(session, file, host).await?;
-        maintenance::exit(&whole, file, std::slice::from_ref(host)).await?;
+        maintenance::exit(&uninterruptible, file, std::slice::from_ref(host)).await?;
         health = await_recovery(session, file, &health, host).await?;
         let note =
             if health.state == State::Healthy { Note::new("reboot-done") } else { Note::new("reboot-done-degraded") };
@@ -103,7 +106,7 @@ pub(crate) async fn one_at_a_time(
     Ok(health)
 }
 
-/// Repeating the original command would reboot the first `done` hosts again.
+/// Lists the remaining hosts, because repeating the original command would reboot the first `done` hosts again.
 fn with_remaining(failure: Failure, hosts: &[HostName], done: usize) -> Failure {
     if done == 0 {
         return failure;
@@ -112,10 +115,10 @@ fn with_remaining(failure: Failure, hosts: &[HostName], done: usize) -> Failure 
     Failure::new(failure.kind, note).after(failure)
 }
 
-/// Orders the reboot, and waits until the host has a new boot ID.
+/// Requests the reboot, and waits until the host has a new boot ID.
 async fn restart(session: &Session, file: &ClusterFile, host: &HostName) -> Result<(), Failure> {
     let (mut former_boot, mut failing_since) = (None, None);
-    let begun = Instant::now();
+    let started = Instant::now();
     loop {
         let (applied, mut fleet) = match session.connect_applied(file, Required::AllHosts, QUICK_LIMITS).await {
             Ok(connected) => connected,
@@ -129,9 +132,9 @@ async fn restart(session: &Session, file: &ClusterFile, host: &HostName) -> Resu
             }
         };
         failing_since = None;
-        let mut seen =
+        let mut host_facts =
             runner::observe::facts::collect(&applied.cluster, &mut fleet, REPLY_TIMEOUT, |_| vec![]).await.facts;
-        match (&former_boot, seen.remove(host).map(|facts| facts.boot_id).zip(fleet.links.get(host))) {
+        match (&former_boot, host_facts.remove(host).map(|facts| facts.boot_id).zip(fleet.links.get(host))) {
             (None, Some((boot, link))) => {
                 link.call(runner::connection::call::reboot(), REPLY_TIMEOUT).await.map_err(Failure::failed)?;
                 former_boot = Some(boot);
@@ -139,7 +142,7 @@ async fn restart(session: &Session, file: &ClusterFile, host: &HostName) -> Resu
             }
             (None, None) => return Err(Failure::failed(Note::new("host-absent").with("host", host))),
             (Some(former), Some((boot, _))) if boot != *former => return Ok(()),
-            _ if begun.elapsed() > BOOT_TIMEOUT => {
+            _ if started.elapsed() > BOOT_TIMEOUT => {
                 return Err(Failure::failed(Note::new("reboot-no-return").with("host", host)));
             }
             _ => {}
@@ -156,20 +159,20 @@ async fn await_recovery(
     before: &Health,
     host: &HostName,
 ) -> Result<Health, Failure> {
-    let begun = Instant::now();
+    let started = Instant::now();
     let mut progress = Reporter::new(None, |event| session.emit(Event::Step(event)));
     loop {
-        let now = status::health(session, file).await?;
-        let worse = planner::regression::after_reboot(before, &now, host);
-        if worse.is_empty() {
-            return Ok(now);
+        let current = status::health(session, file).await?;
+        let regressions = planner::regression::after_reboot(before, &current, host);
+        if regressions.is_empty() {
+            return Ok(current);
         }
-        if begun.elapsed() > RECOVERY_TIMEOUT {
+        if started.elapsed() > RECOVERY_TIMEOUT {
             return Err(Failure::failed(
-                Note::new("reboot-not-well").with("host", host).with("worse", worse.join(", ")),
+                Note::new("reboot-not-well").with("host", host).with("worse", regressions.join(", ")),
             ));
         }
-        progress.update(transfers::from_health(&now));
+        progress.update(transfers::from_health(&current));
         sleep(POLL_INTERVAL).await;
     }
 }
@@ -181,7 +184,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_between_two_hosts_names_the_remaining_ones() {
+    fn a_failure_between_two_reboots_lists_the_remaining_hosts() {
         let hosts = ["a", "b", "c"].map(HostName::from);
         let [first, later] = [0, 1].map(|done| with_remaining(Note::new(LOCK_HELD).into(), &hosts, done));
         assert_eq!(first.to_note().code, LOCK_HELD);

@@ -77,7 +77,7 @@ pub async fn uploads(session: &Session, file: &ClusterFile) -> Result<(Cluster, 
     Ok((cluster, uploads))
 }
 
-/// Connects to the cluster as it was applied last. Fails unless the file has a bootstrap pair.
+/// Connects to the last applied cluster. Fails unless the file has a bootstrap pair.
 async fn connect(session: &Session, file: &ClusterFile, limits: Limits) -> Result<(Cluster, Fleet), Failure> {
     pair::pair(&file.cluster).map_err(Failure::input)?;
     let (applied, fleet) = session.connect_applied(file, Required::AnyHost, limits).await?;
@@ -100,7 +100,7 @@ pub(crate) async fn activate(
     only: Option<&str>,
 ) -> Result<Survey, Failure> {
     let (cluster, fleet) = connect(session, file, Limits::default()).await?;
-    // The hosts' apt trusts the signer that was applied.
+    // apt on the hosts trusts only the applied signer.
     if signer(&cluster) != signer(&file.cluster) {
         return Err(Failure::input(Note::new("bootstrap-not-applied")));
     }
@@ -164,7 +164,7 @@ fn preview(push: &Prepared<'_>) -> Preview {
     preview
 }
 
-/// Copies the bundle's engine images to files of their own, and verifies them.
+/// Copies the bundle's engine images to separate files, and verifies them.
 pub(crate) fn extract_engines(bundle: &Bundle, file: &ClusterFile) -> Result<Vec<PathBuf>, Failure> {
     let names = Architecture::ALL.map(engine_image).into_iter();
     names.filter_map(|name| extract(bundle, name, &file.directory).transpose()).collect()
@@ -177,7 +177,7 @@ fn extract(bundle: &Bundle, name: &str, directory: &Path) -> Result<Option<PathB
     let path = directory.join(name.rsplit('/').next().unwrap_or_default());
     let copied =
         atomic_file::create_dir_all(directory, 0o700).and_then(|()| File::create(&path)).and_then(|mut file| {
-            net::hash::digest_with(&mut blob, &mut |piece| std::io::Write::write_all(&mut file, piece))
+            net::hash::digest_with(&mut blob, &mut |chunk| std::io::Write::write_all(&mut file, chunk))
         });
     let (found, _) =
         copied.map_err(|error| Note::new("engines-failed").with("error", format!("{}: {error}", path.display())))?;

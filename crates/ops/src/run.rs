@@ -140,7 +140,7 @@ async fn approve(session: &Session, file: &ClusterFile, plan: &Plan, remark: Opt
     session.frontend.confirm(&preview, &Question::ExecutePlan).await
 }
 
-/// A snapshot is the only way back from a new minor version of Kubernetes or its etcd. It needs a backup target.
+/// A snapshot is the only way to roll back a minor upgrade of Kubernetes or its etcd. It needs a backup target.
 fn needs_snapshot(cluster: &Cluster, plan: &Plan) -> bool {
     let raises_minor = |note: &Note| {
         let [from, to] =
@@ -167,8 +167,8 @@ pub(crate) async fn forward(session: Session, mut events: UnboundedReceiver<runn
     }
 }
 
-/// Either host of the bootstrap pair may take its address first, or keep it through the other's restart. A run ends with
-/// the primary active (DCE-1).
+/// Fails back to the primary bootstrap host, which must be active when a run ends (DCE-1). The standby may have taken
+/// the address first, or during the primary's restart.
 async fn fail_back_registry(session: &Session, file: &ClusterFile, report: &mut Report) {
     let run_s = report.elapsed_ms.div_ceil(1000);
     let moved_in_run = |note: &Note| {
@@ -194,7 +194,7 @@ pub(crate) fn reached_all_hosts(report: &Report) -> bool {
     report.complete() && !report.was_cut_short && report.absent.is_empty()
 }
 
-/// What the file requires and this version cannot deploy. Half a cluster would be of no use.
+/// Why this version cannot deploy the file, if it cannot. A partially deployed cluster would be useless.
 pub(crate) fn undeployable(cluster: &Cluster) -> Option<Note> {
     if let Some(why) = &cluster.kubernetes_lacks {
         return Some(Note::new("kubernetes-lacks").with("why", why));
@@ -209,7 +209,7 @@ pub(crate) fn undeployable(cluster: &Cluster) -> Option<Note> {
     (!placements.is_empty()).then(|| Note::new("not-deployable-yet").with("placements", placements.join("; ")))
 }
 
-/// The plan as of now. Changes nothing.
+/// Computes the current plan. Changes nothing.
 pub(crate) async fn plan(
     session: &Session,
     file: &ClusterFile,

@@ -87,7 +87,7 @@ pub(crate) enum Approval {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Mode {
     pub approval: Approval,
-    /// Include the platform's release. Other workflows leave it alone, so that a failing release cannot block a repair.
+    /// Include the platform's release. Other workflows omit it, so that a failing release cannot block a repair.
     pub releases: bool,
     /// Install the newest packages.
     pub upgrade: bool,
@@ -108,7 +108,7 @@ pub(crate) struct Mode {
 
 impl Mode {
     /// A run whose plan was part of the confirmed preview.
-    pub fn confirmed(renew: Rotation) -> Self {
-        Self { approval: Approval::Given, rotation: renew, ..Self::default() }
+    pub fn confirmed(rotation: Rotation) -> Self {
+        Self { approval: Approval::Given, rotation, ..Self::default() }
     }
 }

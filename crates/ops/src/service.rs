@@ -1,4 +1,4 @@
-//! Lists and restarts the instances of the user's services, as the cluster file was applied last.
+//! Lists and restarts the instances of the user's services in the last applied cluster file.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -49,7 +49,7 @@ pub struct Restarted {
     pub restarted: Vec<HostName>,
     /// Hosts that are unreachable, are in maintenance or do not have the service yet.
     pub skipped: Vec<HostName>,
-    /// All instances of the service afterwards.
+    /// All instances of the service after the restart.
     pub instances: Vec<Instance>,
 }
 
@@ -127,7 +127,7 @@ impl Request<'_> {
             None => Question::RestartService(self.service.name.clone()),
         };
         self.session.confirm(&shown.preview, question, Note::new("restart-declined")).await?;
-        // The answer can take any time, and a singleton may have failed over meanwhile.
+        // Confirmation can take a long time, and a singleton may have failed over meanwhile.
         let current = self.plan(fleet).await?;
         let is_new = |host: &HostName| !self.service.is_singleton() && !shown.restart.hosts().contains(host);
         let needs_consent = current.restart.outage.is_some() && shown.restart.outage.is_none();
@@ -144,13 +144,13 @@ impl Request<'_> {
         let cluster = &self.applied.cluster;
         let observed = observe(cluster, fleet, FACTS_TIMEOUT).await;
         let state = runner::state::revision::newest(&observed.facts).ok_or_else(|| fleet.missing_state_error())?;
-        // Another run may have ended between the connection and the lock.
+        // Another run may have finished between connecting and taking the lock.
         if state.file != self.applied.text && !model::parse(&state.file).is_ok_and(|it| it.services == cluster.services)
         {
             return Err(Failure::failed(Note::new("restart-outdated")));
         }
-        let seen = ClusterReports { cluster, reports: &observed.reports, absent: &observed.absent, moving: None };
-        let restart = restart::plan(seen, self.service, &observed.instances, self.hosts)?;
+        let reports = ClusterReports { cluster, reports: &observed.reports, absent: &observed.absent, moving: None };
+        let restart = restart::plan(reports, self.service, &observed.instances, self.hosts)?;
 
         let hosts = restart.hosts();
         let order = Note::new("restart-order").with("service", &self.service.name);
@@ -171,16 +171,18 @@ impl Request<'_> {
     /// The reason for a failed or refused step is in its event.
     fn require_complete(&self, restart: &Restart, outcomes: &BTreeMap<String, StepOutcome>) -> Result<(), Failure> {
         let steps = restart.plan.steps.iter();
-        let open: Vec<_> = steps.filter(|s| !matches!(outcomes.get(&s.id), Some(StepOutcome::Done { .. }))).collect();
-        let Some(first) = open.first() else { return Ok(()) };
+        let unfinished: Vec<_> =
+            steps.filter(|s| !matches!(outcomes.get(&s.id), Some(StepOutcome::Done { .. }))).collect();
+        let Some(first) = unfinished.first() else { return Ok(()) };
         let cancelled = matches!(outcomes.get(&first.id), Some(StepOutcome::Blocked(n)) if n.code == code::RUN_STOPPED);
         let note = if cancelled { Note::new("restart-cancelled") } else { Note::new("restart-incomplete") };
         let note = note.with("service", &self.service.name).with("host", &first.host);
-        Err(Failure::incomplete(cancelled, note.with("hosts", as_argument(open.iter().map(|step| &step.host)))))
+        Err(Failure::incomplete(cancelled, note.with("hosts", as_argument(unfinished.iter().map(|step| &step.host)))))
     }
 }
 
-/// The current order is the one that runs: the guard may refuse the previewed one after a change in health.
+/// Reports a changed order. The current order is used, because the guard may refuse the previewed one after a change in
+/// health.
 fn order_change(shown: &[HostName], current: &[HostName]) -> Option<Note> {
     (shown != current).then(|| Note::new("restart-order-changed").with("hosts", comma_separated(current)))
 }
@@ -200,7 +202,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_service_that_quorate_runs_on_the_selected_hosts_is_restarted() {
+    fn restart_rejects_unknown_or_unmanaged_services_and_other_hosts() {
         let plain = model::preset(model::Preset::ThreeNode);
         let services = "  services:
     - { name: web, hosts: [node1, node2], run: { unit: web } }

@@ -20,9 +20,9 @@ use crate::settings::Settings;
 pub enum IfLocked {
     #[default]
     Refuse,
-    /// Refuse, and name the front end's option for [`Self::Proceed`].
+    /// Refuse, and suggest the front end's option for [`Self::Proceed`].
     SuggestOverride,
-    /// For an emergency during a run that is stuck. That run keeps its lock.
+    /// Bypass the lock, in an emergency during a stuck run. That run keeps its lock.
     Proceed,
 }
 
@@ -45,7 +45,7 @@ pub struct Session {
 impl Session {
     /// Cancelling the token stops the workflow at its next safe point; see [`Phase`].
     pub fn new(settings: Settings, frontend: Arc<dyn Frontend>, cancellation: CancellationToken) -> Self {
-        // For probes from this machine. It is no error if the front end has installed a provider already.
+        // Probes from this machine need a TLS provider. The front end may have installed one already.
         net::crypto::install_provider();
         Self {
             settings: Arc::new(settings),
@@ -81,7 +81,7 @@ impl Session {
         self.cancellation.is_cancelled()
     }
 
-    /// Fails after a cancellation. For places from which the same workflow can simply be started again.
+    /// Fails if the session is cancelled. Call it only where the workflow can safely be restarted.
     pub(crate) fn checkpoint(&self) -> Result<(), Failure> {
         if self.is_cancelled() { Err(Failure::cancelled(Note::new("workflow-stopped"))) } else { Ok(()) }
     }
@@ -92,7 +92,7 @@ impl Session {
         async move { wait.await.ok_or_else(|| Failure::cancelled(Note::new("workflow-stopped"))) }
     }
 
-    /// For workflows that are part of a unit of work which must be completed.
+    /// A session for work that must complete once started.
     pub(crate) fn ignoring_cancellation(&self) -> Self {
         Self { cancellation: CancellationToken::new(), ..self.clone() }
     }
@@ -105,7 +105,7 @@ impl Session {
         self.emit(Event::Message(&Message { level, note }));
     }
 
-    /// For checks that each phase repeats.
+    /// Reports a warning once per session, because each phase repeats some checks.
     pub(crate) fn warn_once(&self, note: Note) {
         if self.warnings.lock().unwrap_or_else(PoisonError::into_inner).insert(note.clone()) {
             self.report(Level::Warning, note);
@@ -131,7 +131,7 @@ impl Session {
         if confirmed { Ok(()) } else { Err(Failure::input(declined)) }
     }
 
-    /// The one confirmation of a workflow with several phases.
+    /// The single confirmation of a workflow with several phases.
     pub(crate) async fn confirm_workflow(&self, preview: &Preview) -> Result<(), Failure> {
         self.confirm(preview, Question::Proceed, Note::new(wire::code::APPLY_DECLINED)).await
     }

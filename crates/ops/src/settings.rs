@@ -29,9 +29,9 @@ pub enum UnknownHostKeys {
 /// The operator and their machine.
 #[derive(Clone)]
 pub struct Settings {
-    /// Such as `root@laptop`; shown to others who find the run lock taken.
+    /// `USER@HOST`, such as `root@laptop`. Other operators see it when the run lock is held.
     pub operator: String,
-    /// The meaning of `~` in cluster files.
+    /// The expansion of `~` in cluster files.
     pub home: PathBuf,
     /// Contains a directory for each cluster, with its pinned keys, root CA and journals.
     pub state_directory: PathBuf,

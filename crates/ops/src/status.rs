@@ -1,4 +1,4 @@
-//! The health of the cluster as it was applied last.
+//! The health of the last applied cluster.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use crate::failure::Failure;
 use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
 
-/// Probes limit themselves to about a second.
+/// Each probe has its own timeout of about a second.
 pub const PROBE_TIMEOUT: Duration = Duration::from_millis(3000);
 
 /// Connects to those hosts of the applied cluster that respond quickly.
@@ -21,7 +21,7 @@ pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(ClusterFi
     session.connect_applied(file, Required::AnyHost, QUICK_LIMITS).await
 }
 
-/// The same, without a remark if the file differs.
+/// Like [`connect`], but does not report that the file differs from the applied one.
 pub(crate) async fn connect_quietly(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
     session.find_applied(file, Required::AnyHost, QUICK_LIMITS, false).await
 }
@@ -32,7 +32,7 @@ pub async fn health(session: &Session, file: &ClusterFile) -> Result<Health, Fai
     Ok(runner::observe::health::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await)
 }
 
-/// The same, with the slower checks of an installed platform.
+/// Like [`health`], with the slower checks of an installed platform.
 pub async fn health_with_platform(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
     let health = runner::observe::health::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await;

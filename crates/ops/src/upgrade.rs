@@ -18,7 +18,7 @@ use crate::run::{self, Approval, Mode, RunOptions, StepFilter};
 use crate::session::Session;
 use crate::{backup, engines, reboot};
 
-/// For the package lists of all hosts.
+/// The time for all hosts to refresh their package lists.
 const PACKAGE_LISTS_TIMEOUT: Duration = Duration::from_secs(600);
 
 #[derive(Clone, Debug, Default)]
@@ -40,7 +40,7 @@ pub struct UpgradeOptions {
 pub struct Upgraded {
     /// `None` if the engines were up to date.
     pub report: Option<Report>,
-    /// The hosts that needed a reboot before the upgrade. With [`UpgradeOptions::reboot`], they have had it.
+    /// The hosts that needed a reboot before the upgrade. With [`UpgradeOptions::reboot`], they were rebooted.
     pub outdated_hosts: Vec<HostName>,
 }
 
@@ -92,16 +92,16 @@ async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) 
     let is_excluded = |name: &&HostName| options.hosts.as_ref().is_some_and(|hosts| !hosts.contains(name));
     let excluded: Vec<_> = file.cluster.hosts.iter().map(|host| &host.name).filter(is_excluded).cloned().collect();
     session.require_applied_except_engines(file).await?;
-    let image_named = !options.engines.is_empty() || matches!(file.cluster.engines, Some(model::Engines::Image { .. }));
-    let Survey { from_image, outdated, unchecked } = survey(session, file, image_named, &excluded).await?;
-    if from_image && !image_named && !options.reboot {
+    let has_image = !options.engines.is_empty() || matches!(file.cluster.engines, Some(model::Engines::Image { .. }));
+    let Survey { from_image, outdated, unchecked } = survey(session, file, has_image, &excluded).await?;
+    if from_image && !has_image && !options.reboot {
         return Err(Failure::input(Note::new("upgrade-of-image")));
     }
     let partial = !(options.only.is_empty() && excluded.is_empty());
-    if image_named && partial && (!options.engines.is_empty() || !options.reboot) {
+    if has_image && partial && (!options.engines.is_empty() || !options.reboot) {
         return Err(Failure::input(Note::new("upgrade-image-whole")));
     }
-    if image_named && !options.reboot && options.engines.is_empty() {
+    if has_image && !options.reboot && options.engines.is_empty() {
         let source = engines::source(session, &[], &file.path, &mut file.cluster.clone())?;
         if let Some(note) = runner::images::engines::missing(source.as_ref()).first() {
             return Err(note.clone().into());
@@ -115,11 +115,11 @@ async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) 
         _ => Preview::default(),
     };
     let mut run = None;
-    if !from_image || (image_named && !partial) {
+    if !from_image || (has_image && !partial) {
         let only = resolve_engine_names(&file.cluster, &options.only)?;
         let steps = StepFilter { only, except: excluded.into_iter().map(|host| host.0).collect(), numbers: None };
         let engines = RunOptions { steps, engines: options.engines.clone(), ..RunOptions::default() };
-        let mode = Mode { upgrade: !image_named, approval: Approval::Given, ..Mode::default() };
+        let mode = Mode { upgrade: !has_image, approval: Approval::Given, ..Mode::default() };
         let has_steps = plan_engines(session, file, options, (&engines, &mode), &mut preview).await?;
         run = has_steps.then_some((engines, mode));
     }
@@ -144,7 +144,7 @@ struct Survey {
 async fn survey(
     session: &Session,
     file: &ClusterFile,
-    image_named: bool,
+    has_image: bool,
     excluded: &[HostName],
 ) -> Result<Survey, Failure> {
     let mut fleet = session.connect(file).await?;
@@ -154,18 +154,19 @@ async fn survey(
         .ok_or_else(|| fleet.missing_state_error())?;
     fleet.links.retain(|host, _| !excluded.contains(host));
     fleet.absent.retain(|host, _| !excluded.contains(host));
-    let from_image = image_named || state.engines.is_some();
+    let from_image = has_image || state.engines.is_some();
     let mut queries = vec![query::reboot().into()];
     if !from_image {
         session.report(Level::Progress, Note::new("upgrade-looking"));
         queries.insert(0, query::package_lists().into());
     }
-    let seen = runner::observe::facts::collect(&file.cluster, &mut fleet, PACKAGE_LISTS_TIMEOUT, |_| queries.clone())
-        .await
-        .facts;
+    let host_facts =
+        runner::observe::facts::collect(&file.cluster, &mut fleet, PACKAGE_LISTS_TIMEOUT, |_| queries.clone())
+            .await
+            .facts;
     let mut outdated = Vec::new();
     for host in fleet.links.keys() {
-        let answer = |query| seen.get(host)?.get(&query);
+        let answer = |query| host_facts.get(host)?.get(&query);
         if !from_image {
             output(host, answer(query::package_lists()), Note::new("upgrade-no-source"))?;
         }
@@ -213,28 +214,30 @@ async fn plan_engines(
 }
 
 /// Maps engine names such as `mariadb` to the components that run them in this cluster. Hosts and steps are unchanged.
-fn resolve_engine_names(cluster: &model::Cluster, words: &[String]) -> Result<Vec<String>, Failure> {
-    let here: Vec<_> = components::all().iter().filter(|c| !c.hosts(cluster).is_empty()).collect();
+fn resolve_engine_names(cluster: &model::Cluster, names: &[String]) -> Result<Vec<String>, Failure> {
+    let deployed: Vec<_> = components::all().iter().filter(|c| !c.hosts(cluster).is_empty()).collect();
     let name = |package: &'static str| package.trim_end_matches("-server");
-    let mut meant = Vec::new();
-    for word in words {
-        let called = |package: &'static str| [package, name(package)].contains(&word.to_lowercase().as_str());
-        let runs_it = here.iter().filter(|c| c.descriptor().engine.is_some_and(|engine| called(engine.package)));
-        let runs_it: Vec<_> = runs_it.map(|c| c.id().to_owned()).collect();
-        if !runs_it.is_empty() {
-            meant.extend(runs_it);
-        } else if components::by_id(word).is_some_and(|c| c.hosts(cluster).is_empty()) {
+    let mut resolved = Vec::new();
+    for requested in names {
+        let matches_name =
+            |package: &'static str| [package, name(package)].contains(&requested.to_lowercase().as_str());
+        let component_ids =
+            deployed.iter().filter(|c| c.descriptor().engine.is_some_and(|engine| matches_name(engine.package)));
+        let component_ids: Vec<_> = component_ids.map(|c| c.id().to_owned()).collect();
+        if !component_ids.is_empty() {
+            resolved.extend(component_ids);
+        } else if components::by_id(requested).is_some_and(|c| c.hosts(cluster).is_empty()) {
             let known: BTreeSet<_> =
-                here.iter().filter_map(|c| c.descriptor().engine).map(|engine| name(engine.package)).collect();
+                deployed.iter().filter_map(|c| c.descriptor().engine).map(|engine| name(engine.package)).collect();
             let note = Note::new("upgrade-no-such-engine")
-                .with("engine", word)
+                .with("engine", requested)
                 .with("known", Vec::from_iter(known).join(", "));
             return Err(Failure::input(note));
         } else {
-            meant.push(word.clone());
+            resolved.push(requested.clone());
         }
     }
-    Ok(meant)
+    Ok(resolved)
 }
 
 #[cfg(test)]
@@ -242,13 +245,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_engine_is_known_by_its_own_name() {
+    fn engine_names_resolve_to_the_components_that_run_them() {
         let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
-        let of = |word: &str| resolve_engine_names(&cluster, &[word.to_owned()]).ok().map(|meant| meant.join(" "));
-        let words = ["MariaDB", "mariadb-server", "replication", "keepalived", "node2", "galera"].map(of);
+        let resolve = |name: &str| resolve_engine_names(&cluster, &[name.to_owned()]).ok().map(|ids| ids.join(" "));
+        let resolved = ["MariaDB", "mariadb-server", "replication", "keepalived", "node2", "galera"].map(resolve);
         let expected =
             [Some("replication"), Some("replication"), Some("replication"), Some("vip"), Some("node2"), None];
-        assert_eq!(words.each_ref().map(Option::as_deref), expected);
+        assert_eq!(resolved.each_ref().map(Option::as_deref), expected);
     }
 
     #[test]

@@ -46,7 +46,7 @@ pub fn new_intermediate(cluster: &str, root: &Root, now: OffsetDateTime) -> Resu
     issue_intermediate(&template::key()?, cluster, root, now)
 }
 
-/// Renews an intermediate CA for five years. It keeps its key, so its [`anchor`] stays valid.
+/// Renews an intermediate CA for five years. It keeps its key, so its [`trust_anchor`] stays valid.
 ///
 /// # Errors
 /// As [`new_intermediate`].

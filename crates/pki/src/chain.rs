@@ -24,7 +24,7 @@ pub fn client_problems(pem: &str, now: OffsetDateTime) -> Vec<Note> {
     let path = certification_path(&chain);
     let (Some(leaf), Some(top)) = (path.first(), path.last()) else { return vec![] };
     let mut problems = leaf_problems(leaf);
-    // A chain normally omits its root. One without any issuer, or with an unconnected certificate, has a gap.
+    // A chain normally omits its root. It is incomplete if it has no issuer at all, or has an unconnected certificate.
     let unconnected = chain.iter().any(|other| path.iter().all(|used| used.subject() != other.subject()));
     if !is_self_issued(top) && (path.len() == 1 || unconnected) {
         problems.push(Note::new("tls-issuer-missing").with("issuer", top.issuer()));
@@ -79,7 +79,7 @@ fn leaf_problems(leaf: &X509Certificate<'_>) -> Vec<Note> {
     problems
 }
 
-/// The first certificate and its issuers, which may be in any order. Of a reissued CA, the latest expiry counts.
+/// The first certificate and its issuers, which may be in any order. For a reissued CA, the latest expiry wins.
 fn certification_path<'c, 'd>(chain: &'c [X509Certificate<'d>]) -> Vec<&'c X509Certificate<'d>> {
     let mut path: Vec<_> = chain.first().into_iter().collect();
     while let Some(last) = path.last().copied().filter(|last| !is_self_issued(last) && path.len() < chain.len()) {
@@ -90,22 +90,22 @@ fn certification_path<'c, 'd>(chain: &'c [X509Certificate<'d>]) -> Vec<&'c X509C
     path
 }
 
-/// Key identifiers decide where there are any, because signatures by weak or unusual keys cannot be verified here.
+/// Compares key identifiers if both are present, because signatures by weak or unusual keys cannot be verified here.
 fn has_issued(issuer: &X509Certificate<'_>, certificate: &X509Certificate<'_>) -> bool {
     use x509_parser::extensions::ParsedExtension::{AuthorityKeyIdentifier, SubjectKeyIdentifier};
     if issuer.subject().to_string() != certificate.issuer().to_string() {
         return false;
     }
-    let wanted = certificate.extensions().iter().find_map(|extension| match extension.parsed_extension() {
+    let authority_key_id = certificate.extensions().iter().find_map(|extension| match extension.parsed_extension() {
         AuthorityKeyIdentifier(authority) => authority.key_identifier.as_ref().map(|id| id.0),
         _ => None,
     });
-    let offered = issuer.extensions().iter().find_map(|extension| match extension.parsed_extension() {
+    let subject_key_id = issuer.extensions().iter().find_map(|extension| match extension.parsed_extension() {
         SubjectKeyIdentifier(id) => Some(id.0),
         _ => None,
     });
-    match wanted.zip(offered) {
-        Some((wanted, offered)) => wanted == offered,
+    match authority_key_id.zip(subject_key_id) {
+        Some((authority_key_id, subject_key_id)) => authority_key_id == subject_key_id,
         None => certificate.verify_signature(Some(issuer.public_key())) != Err(X509Error::SignatureVerificationError),
     }
 }
@@ -151,8 +151,9 @@ mod tests {
         let ca = || IsCa::Ca(BasicConstraints::Unconstrained);
         let (root, middle) = (params("root", ca(), |_| {}), params("middle", ca(), edit_intermediate));
         let leaf = params("leaf", IsCa::NoCa, edit_leaf);
-        [(&leaf, &middle), (&middle, &root), (&root, &root)]
-            .map(|(own, by)| own.0.signed_by(&own.1, &Issuer::from_params(&by.0, &by.1)).unwrap().pem())
+        [(&leaf, &middle), (&middle, &root), (&root, &root)].map(|(subject, issuer)| {
+            subject.0.signed_by(&subject.1, &Issuer::from_params(&issuer.0, &issuer.1)).unwrap().pem()
+        })
     }
 
     fn codes(pem: &str) -> Vec<String> {
@@ -176,12 +177,12 @@ mod tests {
     }
 
     #[test]
-    fn a_gap_is_reported_but_an_omitted_root_is_not() {
-        let ([leaf, middle, root], [_, namesake, _]) = (chain(|_| {}, |_| {}), chain(|_| {}, |_| {}));
+    fn a_missing_intermediate_is_reported_but_an_omitted_root_is_not() {
+        let ([leaf, middle, root], [_, same_name_ca, _]) = (chain(|_| {}, |_| {}), chain(|_| {}, |_| {}));
         for rest in [middle.clone(), root.clone() + &middle, leaf.clone() + &middle] {
             assert_eq!(codes(&(leaf.clone() + &rest)), [""; 0]);
         }
-        for rest in ["", &root, &namesake] {
+        for rest in ["", &root, &same_name_ca] {
             assert_eq!(codes(&(leaf.clone() + rest)), ["tls-issuer-missing"]);
         }
         assert_eq!(codes(&root), ["tls-self-signed"]);

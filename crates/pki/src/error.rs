@@ -1,5 +1,3 @@
-//! The crate's error type.
-
 /// Why a certificate could not be created.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {

@@ -1,4 +1,4 @@
-//! Checks a kubelet's request for a serving certificate. Its signer is the API servers' CA, so a node that could choose its
+//! Checks a kubelet's CSR for a serving certificate. Its signer is the API servers' CA, so a node that could choose its
 //! names could impersonate other nodes or the API.
 
 use std::net::IpAddr;
@@ -8,9 +8,10 @@ use x509_parser::extensions::{GeneralName, ParsedExtension};
 use x509_parser::pem::parse_x509_pem;
 use x509_parser::prelude::FromDer;
 
-/// Whether a PEM request has this node's subject, and no name or address but its own. The signer verifies the signature.
+/// Whether a PEM request has this node's subject, and no name or address but its own. The signer verifies the
+/// signature.
 pub fn has_only_own_names(request: &[u8], node: &str, address: IpAddr) -> bool {
-    // Other parsers may read text before the block, or further attributes, differently.
+    // Other parsers may read text before the block, or additional attributes, differently.
     if !request.starts_with(b"-----BEGIN CERTIFICATE REQUEST-----") {
         return false;
     }

@@ -13,7 +13,7 @@ use crate::authority::{Intermediate, Signer, ca_params};
 use crate::error::Error;
 use crate::{name, template};
 
-/// For how many days certificates are issued.
+/// The validity of leaf certificates in days.
 pub const DAYS: i64 = template::LEAF_DAYS;
 pub const AUTHORITY_DAYS: i64 = template::ROOT_DAYS;
 
@@ -39,8 +39,9 @@ impl<'a> Subject<'a> {
 /// When key generation fails.
 pub fn new_authority(common_name: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
     let (params, key) = (ca_params(name::truncate(common_name), now, AUTHORITY_DAYS, None, 0)?, template::key()?);
-    let made = params.self_signed(&key).map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?;
-    Ok(Intermediate { certificate: made.pem(), key: Secret::new(key.serialize_pem()) })
+    let certificate =
+        params.self_signed(&key).map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?;
+    Ok(Intermediate { certificate: certificate.pem(), key: Secret::new(key.serialize_pem()) })
 }
 
 /// Generates a token signing key, and returns it with its public key.
@@ -69,13 +70,13 @@ pub fn new_encryption_key() -> Keyring {
 /// When the CA cannot sign, or a subject is not a valid name.
 pub fn issue(
     issuer: &Intermediate,
-    holder: Subject<'_>,
+    subject: Subject<'_>,
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
     let mut usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
-    usages.extend((!holder.subjects.is_empty()).then_some(ExtendedKeyUsagePurpose::ServerAuth));
-    issue_with_usages(issuer, holder, usages, key, now)
+    usages.extend((!subject.subjects.is_empty()).then_some(ExtendedKeyUsagePurpose::ServerAuth));
+    issue_with_usages(issuer, subject, usages, key, now)
 }
 
 /// Issues a certificate that cannot authenticate a client.
@@ -84,29 +85,29 @@ pub fn issue(
 /// As [`issue`].
 pub fn issue_serving(
     issuer: &Intermediate,
-    holder: Subject<'_>,
+    subject: Subject<'_>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
-    issue_with_usages(issuer, holder, vec![ExtendedKeyUsagePurpose::ServerAuth], None, now)
+    issue_with_usages(issuer, subject, vec![ExtendedKeyUsagePurpose::ServerAuth], None, now)
 }
 
 fn issue_with_usages(
     issuer: &Intermediate,
-    holder: Subject<'_>,
+    subject: Subject<'_>,
     usages: Vec<ExtendedKeyUsagePurpose>,
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
     let signer = Signer::load("Kubernetes", &issuer.certificate, &issuer.key, now)?;
-    let mut params = template::params(holder.user, now, holder.days, Some(signer.until))?;
+    let mut params = template::params(subject.user, now, subject.days, Some(signer.until))?;
     // Reset the subject, because Kubernetes treats each organisation in it as a group with permissions.
     params.distinguished_name = DistinguishedName::new();
-    if let Some(group) = holder.group {
+    if let Some(group) = subject.group {
         params.distinguished_name.push(DnType::OrganizationName, group);
     }
-    params.distinguished_name.push(DnType::CommonName, holder.user);
+    params.distinguished_name.push(DnType::CommonName, subject.user);
     params.subject_alt_names =
-        holder.subjects.iter().map(|subject| name::subject(subject)).collect::<Result<_, _>>()?;
+        subject.subjects.iter().map(|alt_name| name::subject(alt_name)).collect::<Result<_, _>>()?;
     params.extended_key_usages = usages;
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
@@ -133,7 +134,7 @@ pub fn issue_member(
 
 /// Finds the CA with this key among the certificates of a PEM text.
 pub fn find_ca_by_key(authorities: &str, key: &Secret) -> Option<Intermediate> {
-    let certificate = crate::split_certificates(authorities).find(|one| crate::key_matches(one, key))?;
+    let certificate = crate::split_certificates(authorities).find(|pem| crate::key_matches(pem, key))?;
     Some(Intermediate { certificate: certificate.to_owned(), key: key.clone() })
 }
 
@@ -153,9 +154,9 @@ mod tests {
     fn a_renewal_keeps_the_key_and_adds_no_group() {
         let now = OffsetDateTime::now_utc();
         let (ca, other) = (new_authority("demo", now).unwrap(), new_authority("demo", now).unwrap());
-        let holder = Subject::client("system:node:a", Some("system:nodes"));
-        let first = issue(&ca, holder, None, now).unwrap();
-        let second = issue(&ca, holder, Some(&first.key), now + time::Duration::days(358)).unwrap();
+        let subject = Subject::client("system:node:a", Some("system:nodes"));
+        let first = issue(&ca, subject, None, now).unwrap();
+        let second = issue(&ca, subject, Some(&first.key), now + time::Duration::days(358)).unwrap();
         assert!(crate::key_matches(&second.chain, &first.key));
         let until = |issued: &IssuedCertificate| {
             valid_until(&format!("{}{}", issued.key.expose(), issued.chain), &ca.certificate)

@@ -44,7 +44,7 @@ pub(crate) fn common_name(name: &str) -> Result<&str, Error> {
     Ok(truncate(name))
 }
 
-/// Truncates a common name like [`common_name`], without validating it.
+/// Truncates a common name like [`validate_common_name`], without validating it.
 pub(crate) fn truncate(name: &str) -> &str {
     name.get(..MAX_COMMON_NAME).unwrap_or(name).trim_end_matches(['.', '-'])
 }
@@ -67,13 +67,13 @@ mod tests {
 
     #[test]
     fn only_unambiguous_names_are_allowed() {
-        for fine in ["node1", "node1.demo", "localhost", "a-b.c", "10.88.0.11", "fd00::1", "1", "1.2.3"] {
-            assert!(subject(fine).is_ok(), "{fine}");
+        for valid in ["node1", "node1.demo", "localhost", "a-b.c", "10.88.0.11", "fd00::1", "1", "1.2.3"] {
+            assert!(subject(valid).is_ok(), "{valid}");
         }
-        for not in
+        for invalid in
             ["", ".", "a.", ".a", "a..b", "-a", "a-", "A", "a_b", "*.demo", "a b", "a\0.demo", "ä", "10.88.0.256"]
         {
-            assert!(subject(not).is_err(), "{not}");
+            assert!(subject(invalid).is_err(), "{invalid}");
         }
         assert!(cluster("demo").is_ok() && cluster("demo.example").is_err() && cluster("").is_err());
     }

@@ -29,7 +29,7 @@ pub(crate) fn certificate(block: &Pem) -> Option<X509Certificate<'_>> {
     rest.is_empty().then_some(certificate)
 }
 
-/// From when to when a certificate is valid.
+/// The start and end of a certificate's validity period.
 pub(crate) fn validity(certificate: &X509Certificate<'_>) -> (OffsetDateTime, OffsetDateTime) {
     let validity = certificate.validity();
     (validity.not_before.to_datetime(), validity.not_after.to_datetime())

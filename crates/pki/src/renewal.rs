@@ -23,7 +23,7 @@ pub enum Reason {
     Damaged,
     /// The chain does not end in this cluster's root.
     OtherRoot,
-    /// It names other hosts or addresses.
+    /// Its names or addresses differ from the desired ones.
     OtherSubjects,
     /// It was issued by a machine whose clock is ahead, and no peer accepts it yet.
     NotYetValid,
@@ -102,7 +102,7 @@ pub fn key_matches(chain_pem: &str, key_pem: &Secret) -> bool {
     key.subject_public_key_info() == leaf.public_key().raw
 }
 
-/// Whether a certificate names exactly these subjects, in whatever order and spelling of addresses.
+/// Whether a certificate has exactly these subjects, ignoring their order and the notation of addresses.
 fn has_exact_names(leaf: &X509Certificate<'_>, common_name: &str, subjects: &[String]) -> bool {
     let mut common_names = leaf.subject().iter_common_name().filter_map(|a| a.as_str().ok());
     let found = leaf
@@ -129,11 +129,11 @@ fn subject(name: &GeneralName<'_>) -> Option<String> {
 
 /// Checks a chain's validity period. The time that remains is compared with the first certificate's lifetime.
 fn lifetime(chain: &[&X509Certificate<'_>], now: OffsetDateTime) -> Option<Reason> {
-    let lives: Vec<_> = chain.iter().map(|c| read::validity(c)).collect();
-    if lives.iter().any(|(from, _)| now < *from) {
+    let periods: Vec<_> = chain.iter().map(|c| read::validity(c)).collect();
+    if periods.iter().any(|(from, _)| now < *from) {
         return Some(Reason::NotYetValid);
     }
-    let (from, until) = *lives.first()?;
-    let end = lives.iter().map(|(_, until)| *until).min()?;
+    let (from, until) = *periods.first()?;
+    let end = periods.iter().map(|(_, until)| *until).min()?;
     ((end - now) * 3 < until - from).then_some(Reason::Expiring)
 }

@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_certificate_is_valid_and_fits_its_key() {
+    fn supplied_pem_is_normalized_and_invalid_chains_or_keys_are_rejected() {
         let now = OffsetDateTime::UNIX_EPOCH + time::Duration::days(20_000);
         let authority = crate::new_intermediate("demo", &crate::new_root("demo", now).unwrap(), now).unwrap();
         let issue = || crate::issue_server(&authority, "a", &["a.example.com".to_owned()], now).unwrap();

@@ -1,6 +1,6 @@
 //! Tests issuance, renewal, and acceptance by a TLS library that trusts only the root.
 
-#![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
+#![allow(clippy::unwrap_used, clippy::panic)] // Also allow these in test helpers.
 
 use std::io::{Read, Write};
 use std::sync::Arc;
@@ -65,13 +65,13 @@ fn a_leaf_has_the_expected_usages_and_validity() {
     let issued = issue(&intermediate, NAME, &subjects(), now).unwrap();
     let blocks: Vec<_> = x509_parser::pem::Pem::iter_from_buffer(issued.chain.as_bytes()).map(Result::unwrap).collect();
     assert_eq!(blocks.len(), 2, "leaf and intermediate, without the root");
-    let (leaf, above) = (blocks[0].parse_x509().unwrap(), blocks[1].parse_x509().unwrap());
+    let (leaf, issuer) = (blocks[0].parse_x509().unwrap(), blocks[1].parse_x509().unwrap());
     let usage = leaf.extended_key_usage().unwrap().unwrap().value;
     assert!(usage.server_auth && usage.client_auth && !usage.any);
     let usage = leaf.key_usage().unwrap().unwrap().value;
     assert!(usage.digital_signature() && !usage.key_cert_sign());
-    assert!(!leaf.is_ca() && above.is_ca());
-    assert_eq!(above.basic_constraints().unwrap().unwrap().value.path_len_constraint, Some(0));
+    assert!(!leaf.is_ca() && issuer.is_ca());
+    assert_eq!(issuer.basic_constraints().unwrap().unwrap().value.path_len_constraint, Some(0));
     let validity = leaf.validity();
     assert_eq!(validity.not_before.timestamp(), (now - Duration::minutes(5)).unix_timestamp());
     assert_eq!(validity.not_after.timestamp(), (now + Duration::days(365)).unix_timestamp());
@@ -97,12 +97,12 @@ fn an_issued_certificate_needs_no_renewal() {
 }
 
 #[test]
-fn each_reason_to_renew() {
+fn needs_renewal_reports_each_reason() {
     let now = now();
     let (root, intermediate) = authorities(now);
     let (other_root, other_intermediate) = authorities(now);
     let issued = issue(&intermediate, NAME, &subjects(), now).unwrap();
-    let elsewhere = issue(&other_intermediate, NAME, &subjects(), now).unwrap();
+    let foreign = issue(&other_intermediate, NAME, &subjects(), now).unwrap();
     let leaf = first_block(&issued.chain);
     let check = |chain: &str, root: &str, days: i64| {
         needs_renewal(chain, true, root, NAME, &subjects(), now + Duration::days(days))
@@ -120,7 +120,7 @@ fn each_reason_to_renew() {
             damaged,
         ),
         ("a key in the chain", check(issued.key.expose(), &root.certificate, 0), damaged),
-        ("another root of the same name", check(&elsewhere.chain, &root.certificate, 0), Some(Reason::OtherRoot)),
+        ("another root of the same name", check(&foreign.chain, &root.certificate, 0), Some(Reason::OtherRoot)),
         ("no root", check(&issued.chain, "", 0), Some(Reason::OtherRoot)),
         ("the clock that made it was ahead", check(&issued.chain, &root.certificate, -1), Some(Reason::NotYetValid)),
         ("more than a third left", check(&issued.chain, &root.certificate, 243), None),
@@ -130,15 +130,18 @@ fn each_reason_to_renew() {
     for (case, found, expected) in cases {
         assert_eq!(found, expected, "{case}");
     }
-    let with = |name: &str, subjects: &[String], key: bool| {
+    let check_subjects = |name: &str, subjects: &[String], key: bool| {
         needs_renewal(&issued.chain, key, &root.certificate, name, subjects, now)
     };
-    assert_eq!(with(NAME, &subjects(), false), Some(Reason::Missing));
-    assert_eq!(with("node2.demo", &subjects(), true), Some(Reason::OtherSubjects));
-    assert_eq!(with(NAME, &subjects()[1..], true), Some(Reason::OtherSubjects));
-    assert_eq!(with(NAME, &[subjects(), vec!["10.88.0.12".to_owned()]].concat(), true), Some(Reason::OtherSubjects));
+    assert_eq!(check_subjects(NAME, &subjects(), false), Some(Reason::Missing));
+    assert_eq!(check_subjects("node2.demo", &subjects(), true), Some(Reason::OtherSubjects));
+    assert_eq!(check_subjects(NAME, &subjects()[1..], true), Some(Reason::OtherSubjects));
+    assert_eq!(
+        check_subjects(NAME, &[subjects(), vec!["10.88.0.12".to_owned()]].concat(), true),
+        Some(Reason::OtherSubjects)
+    );
     assert!(
-        !key_matches(&issued.chain, &elsewhere.key)
+        !key_matches(&issued.chain, &foreign.key)
             && !key_matches("", &issued.key)
             && !key_matches(&issued.chain, &Secret::new(String::new()))
     );
@@ -160,7 +163,7 @@ fn no_certificate_outlives_its_ca() {
         let until = block.unwrap().parse_x509().unwrap().validity().not_after.timestamp();
         assert_eq!(until, (start + Duration::days(3652)).unix_timestamp());
     }
-    // Renewing again would gain nothing, so a short life alone is no reason for it.
+    // Renewing again would gain nothing, so a short lifetime alone does not trigger it.
     assert_eq!(needs_renewal(&issued.chain, true, &root.certificate, NAME, &subjects(), late), None);
 }
 
@@ -189,7 +192,7 @@ fn chain(issued: &IssuedCertificate) -> (Vec<CertificateDer<'static>>, PrivateKe
     (certificates, PrivateKeyDer::from_pem_slice(issued.key.expose().as_bytes()).unwrap())
 }
 
-/// Sends one word over mutual TLS, with both sides trusting only the root.
+/// Sends one message over mutual TLS, with both sides trusting only the root.
 fn handshake(
     trusted: &Root,
     server: &IssuedCertificate,
@@ -224,14 +227,14 @@ fn handshake(
         client.read_tls(&mut std::mem::take(&mut pipe).as_slice())?;
         client.process_new_packets()?;
     }
-    let mut word = [0; 4];
-    server.reader().read_exact(&mut word)?;
-    assert_eq!(&word, b"ping");
+    let mut message = [0; 4];
+    server.reader().read_exact(&mut message)?;
+    assert_eq!(&message, b"ping");
     Ok(())
 }
 
 #[test]
-fn peers_that_know_only_the_root_accept_each_other() {
+fn mutual_tls_succeeds_between_peers_that_trust_only_the_root() {
     let now = now();
     let (root, intermediate) = authorities(now);
     let (other_root, other_intermediate) = authorities(now);
@@ -286,8 +289,8 @@ proptest! {
         let at = cut.min(chain.len() - 1);
         chain[at] = byte;
         let _ = needs_renewal(&String::from_utf8_lossy(&chain), true, &root.certificate, NAME, &subjects(), now);
-        let odd = format!("{text} ");
-        prop_assert!(issue(&intermediate, &odd, &subjects(), now).is_err());
-        prop_assert!(issue(&intermediate, NAME, &[odd], now).is_err());
+        let invalid_name = format!("{text} ");
+        prop_assert!(issue(&intermediate, &invalid_name, &subjects(), now).is_err());
+        prop_assert!(issue(&intermediate, NAME, &[invalid_name], now).is_err());
     }
 }

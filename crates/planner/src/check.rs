@@ -21,7 +21,6 @@ pub enum Flaw {
     Secret(String),
 }
 
-/// Every flaw of a plan.
 pub fn check(plan: &Plan) -> Vec<Flaw> {
     let mut flaws = Vec::new();
     let mut seen: BTreeSet<&str> = BTreeSet::new();
@@ -60,25 +59,25 @@ fn concurrent_disruptions(plan: &Plan, by_id: &BTreeMap<&str, &Step>) -> Vec<Fla
 }
 
 fn waits_for(by_id: &BTreeMap<&str, &Step>, step: &Step, earlier: &str) -> bool {
-    let mut open = vec![step];
+    let mut pending = vec![step];
     let mut seen = BTreeSet::new();
-    while let Some(step) = open.pop() {
+    while let Some(step) = pending.pop() {
         if step.needs.iter().any(|need| need == earlier) {
             return true;
         }
         let unseen = step.needs.iter().map(String::as_str).filter(|need| seen.insert(*need));
-        open.extend(unseen.filter_map(|need| by_id.get(need).copied()));
+        pending.extend(unseen.filter_map(|need| by_id.get(need).copied()));
     }
     false
 }
 
 /// At most one member bootstraps a cluster alone. A joint bootstrap by all members counts as one.
 fn duplicate_bootstraps(plan: &Plan) -> Vec<Flaw> {
-    let alone = |step: &&Step| {
+    let bootstraps_alone = |step: &&Step| {
         components::by_id(&step.component)
             .is_some_and(|c| step.resources.iter().any(|r| c.membership().is_bootstrap_flag(r)))
     };
-    let bootstrapping: Vec<_> = plan.steps.iter().filter(alone).collect();
+    let bootstrapping: Vec<_> = plan.steps.iter().filter(bootstraps_alone).collect();
     let before =
         |at: usize, later: &Step| bootstrapping[..at].iter().rfind(|s| s.component == later.component).copied();
     let pairs = bootstrapping.iter().enumerate().filter_map(|(at, later)| Some((before(at, later)?, *later)));

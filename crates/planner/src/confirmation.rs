@@ -13,7 +13,7 @@ use crate::slow::timed_out;
 /// How long probes must keep timing out before their component counts as down.
 pub const CONFIRMATION_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The rounds of probes before one decision.
+/// Tracks the probe rounds that lead to one decision.
 #[derive(Debug, Default)]
 pub struct Confirmation {
     has_refused: bool,

@@ -19,7 +19,6 @@ pub struct Part {
     pub once: bool,
 }
 
-/// Installs the distribution's packages.
 pub const PACKAGE_MANAGER: &str = "/usr/bin/apt-get";
 
 /// The fact queries that a host must answer before its steps can be planned.
@@ -39,8 +38,9 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 
 /// Queries the files in which engines record the version of a host's existing data.
 pub(crate) fn data_version_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    let here = components::on(cluster, host);
-    let files: BTreeSet<_> = here.filter_map(|c| c.descriptor().engine).flat_map(|engine| engine.noted).collect();
+    let host_components = components::on(cluster, host);
+    let files: BTreeSet<_> =
+        host_components.filter_map(|c| c.descriptor().engine).flat_map(|engine| engine.noted).collect();
     files.into_iter().map(|file| FactQuery::File(file.into())).collect()
 }
 
@@ -78,17 +78,17 @@ fn parts_of(view: ClusterFacts<'_>, supply: Supply<'_>) -> Vec<Part> {
     for component in components::all().iter().copied() {
         for host in component.hosts(cluster) {
             let Some(facts) = facts.get(&host.name) else { continue };
-            let at = HostFacts { cluster, host, facts };
+            let host_facts = HostFacts { cluster, host, facts };
             let packages = component.descriptor().packages;
             let resources = match supply {
-                Supply::Image(images) => installed::desired(component, at, images.nearest(facts.architecture)),
+                Supply::Image(images) => installed::desired(component, host_facts, images.nearest(facts.architecture)),
                 Supply::Newest if packages.iter().any(|package| package.only_for.is_none()) => {
-                    installed::newest(component.desired(at))
+                    installed::newest(component.desired(host_facts))
                 }
                 _ if !packages.is_empty() && installed::uses_image(&facts.owned) => {
-                    installed::with_packages(component.desired(at))
+                    installed::with_packages(component.desired(host_facts))
                 }
-                _ => component.desired(at),
+                _ => component.desired(host_facts),
             };
             parts.push(Part { component, host: host.name.clone(), resources, once: false });
         }

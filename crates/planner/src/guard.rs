@@ -16,7 +16,7 @@ pub(crate) const RELIES_ON_MAINTENANCE: &str = "guard-maintenance";
 /// The refusal while a restore writes into the server that the step would restart.
 const RESTORING: &str = "guard-restoring";
 
-/// Whether the cause of a refusal ends by itself, however long that takes.
+/// Whether the cause of a refusal clears without intervention, however long that takes.
 pub fn clears_by_itself(refusal: &Note) -> bool {
     refusal.code == RESTORING
 }
@@ -28,8 +28,8 @@ fn data_unit(component: &str) -> Option<&'static str> {
 /// Refuses to drain, stop or remove a host while it restores data into the live database.
 pub fn check_no_restore(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
     let refusal = hosts.iter().find_map(|host| {
-        let what = seen.reports.get(host)?.iter().find_map(|report| report.readings.get(RESTORE_UNDER_WAY))?;
-        Some(Note::new("host-restoring").with("host", host).with("what", what))
+        let description = seen.reports.get(host)?.iter().find_map(|report| report.readings.get(RESTORE_UNDER_WAY))?;
+        Some(Note::new("host-restoring").with("host", host).with("what", description))
     });
     refusal.map_or(Ok(()), Err)
 }
@@ -46,10 +46,10 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
     let keeps_data = unit.is_some();
     crate::pause::guard(seen, &|c, h| is_part(c, component) && h == host)?;
     crate::leases::guard(seen, &|c, h| keeps_data && is_part(c, component) && h == host)?;
-    let under_way = |r: &&ProbeReport| data_unit(&r.component) == unit && r.readings.contains_key(RESTORE_UNDER_WAY);
-    if keeps_data && let Some(report) = seen.reports.get(host).into_iter().flatten().find(under_way) {
-        let what = report.readings.get(RESTORE_UNDER_WAY).cloned().unwrap_or_default();
-        return Err(Note::new(RESTORING).with("component", component).with("host", host).with("what", what));
+    let is_restoring = |r: &&ProbeReport| data_unit(&r.component) == unit && r.readings.contains_key(RESTORE_UNDER_WAY);
+    if keeps_data && let Some(report) = seen.reports.get(host).into_iter().flatten().find(is_restoring) {
+        let description = report.readings.get(RESTORE_UNDER_WAY).cloned().unwrap_or_default();
+        return Err(Note::new(RESTORING).with("component", component).with("host", host).with("what", description));
     }
     let required = requirements(seen.cluster);
     for Requirement { subject, rule, .. } in required.iter().filter(|r| has_backend(seen, r, &required)) {
@@ -64,9 +64,9 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
         let lost = guarded.iter().find(|rule| would_lose(seen, rule, component, host));
         if let Some(rule) = lost {
             let is_down = |c: &str, h: &HostName| !seen.up(c, h) || seen.is_poor_substitute(c, h, host);
-            let lacks = |h: &&HostName| rule.leaves().iter().any(|(c, l)| l == h && is_down(c, h));
+            let has_down_leaf = |h: &&HostName| rule.leaves().iter().any(|(c, l)| l == h && is_down(c, h));
             let others = seen.cluster.hosts.iter().map(|h| &h.name).filter(|name| *name != host);
-            let down: Vec<&HostName> = others.filter(lacks).collect();
+            let down: Vec<&HostName> = others.filter(has_down_leaf).collect();
             // The substitute may be waiting for this step: a new replica waits until the primary's agent knows it.
             let is_transparent =
                 components::by_id(component).is_some_and(|c| c.disruption().restarts_transparently(seen.cluster));
@@ -108,16 +108,16 @@ pub fn hosts_to_probe(cluster: &Cluster, disturbed: &[&str], host: &HostName) ->
 
 /// The part of [`hosts_to_probe`] that is the same for every host of a rolling restart.
 pub fn common_hosts_to_probe(cluster: &Cluster, disturbed: &[&str]) -> BTreeSet<HostName> {
-    let at_stake = |leaf: &str| disturbed.iter().any(|component| is_part(leaf, component));
+    let is_disrupted = |leaf: &str| disturbed.iter().any(|component| is_part(leaf, component));
     let mut hosts = BTreeSet::new();
     for (_, rule) in components::capabilities(cluster) {
         let leaves = rule.leaves();
-        if leaves.iter().any(|(leaf, _)| at_stake(leaf)) {
+        if leaves.iter().any(|(leaf, _)| is_disrupted(leaf)) {
             hosts.extend(leaves.into_iter().map(|(_, host)| host.clone()));
         }
     }
-    let of_member = |probe: &Probe| at_stake(&probe.component) && data_unit(&probe.component).is_some();
-    let is_relevant = |probe: &Probe| of_member(probe) || probe.kind.affects_other_hosts();
+    let probes_member = |probe: &Probe| is_disrupted(&probe.component) && data_unit(&probe.component).is_some();
+    let is_relevant = |probe: &Probe| probes_member(probe) || probe.kind.affects_other_hosts();
     let relevant_hosts = cluster.hosts.iter().filter(|h| probes(cluster, h).iter().any(is_relevant));
     components::memoized(cluster, || hosts.extend(relevant_hosts.map(|h| h.name.clone())));
     hosts
@@ -139,18 +139,18 @@ pub fn waiting_note(refusal: Note) -> Note {
 /// has nothing to protect, but the member itself works, its host did not report, or a probe timed out.
 pub fn inconclusive_probes(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Option<Note> {
     data_unit(component)?;
-    let now = |c: &str, h: &HostName| seen.up(c, h);
-    let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
+    let up_now = |c: &str, h: &HostName| seen.up(c, h);
+    let up_if_healthy = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let seems_lost = |part: &Rule| {
         part.leaves().iter().any(|(c, h)| *c == component && *h == host)
-            && !part.as_settled(&now).holds(Losses::AtOnce, &now)
-            && part.holds(Losses::AtOnce, &at_best)
+            && !part.as_settled(&up_now).holds(Losses::AtOnce, &up_now)
+            && part.holds(Losses::AtOnce, &up_if_healthy)
     };
     let lost = components::capabilities(seen.cluster).iter().flat_map(|(_, rule)| parts(rule)).any(|p| seems_lost(&p));
     let slow = |r: &ProbeReport| r.component == component && crate::slow::timed_out(r);
-    let unsure =
+    let is_uncertain =
         seen.up(component, host) || !seen.reports.contains_key(host) || seen.reports.values().flatten().any(slow);
-    (lost && unsure).then(|| Note::new("guard-doubts").with("component", component).with("host", host))
+    (lost && is_uncertain).then(|| Note::new("guard-doubts").with("component", component).with("host", host))
 }
 
 /// Refuses a restart that relies on hosts in maintenance, because the operator may stop those at any time.
@@ -160,11 +160,11 @@ pub fn check_maintenance_reliance(
     component: &str,
     host: &HostName,
 ) -> Result<(), Note> {
-    let stays = |_: &str, h: &HostName| !in_maintenance.contains(h);
+    let is_in_service = |_: &str, h: &HostName| !in_maintenance.contains(h);
     let undisturbed = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let relies = |rule: &Rule| {
         let holds = |up: &dyn Fn(&str, &HostName) -> bool| rule.holds(Losses::AtOnce, up);
-        holds(&stays) && holds(&undisturbed) && !holds(&|c, h| stays(c, h) && undisturbed(c, h))
+        holds(&is_in_service) && holds(&undisturbed) && !holds(&|c, h| is_in_service(c, h) && undisturbed(c, h))
     };
     let Some(Requirement { subject, .. }) = requirements(cluster).into_iter().find(|r| relies(&r.rule)) else {
         return Ok(());
@@ -184,9 +184,10 @@ pub fn check_shrink(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Not
     // Removing any host rotates the CAs, which restarts the members.
     crate::pause::guard(seen, &|_, _| true)?;
     let up = |c: &str, h: &HostName| seen.up(c, h);
-    let now = requirements(seen.cluster);
+    let current = requirements(seen.cluster);
     let works = |next: &Requirement| {
-        now.iter()
+        current
+            .iter()
             .any(|r| r.corresponds_to(next) && r.rule.as_settled(&up).holds(Losses::AtOnce, &|c, h| seen.runs(c, h)))
     };
     let lost = requirements(after).into_iter().find(|r| works(r) && !r.rule.holds(Losses::AtOnce, &up));
@@ -207,14 +208,15 @@ fn parts(rule: &Rule) -> Vec<Rule> {
     }
 }
 
-/// Whether stopping the component on this host breaks a rule that holds now, and that a healthy cluster would keep.
+/// Whether stopping the component on this host breaks a rule that holds now, and would hold in a healthy cluster
+/// without it.
 fn would_lose(seen: ClusterReports<'_>, rule: &Rule, component: &str, host: &HostName) -> bool {
-    let now = |c: &str, h: &HostName| seen.up(c, h);
-    let stands_in = |c: &str, h: &HostName| h != host && seen.up(c, h) && !seen.is_poor_substitute(c, h, host);
-    let then = |c: &str, h: &HostName| if is_part(c, component) { stands_in(c, h) } else { seen.runs(c, h) };
-    let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
-    let settled = rule.as_settled(&now);
+    let up_now = |c: &str, h: &HostName| seen.up(c, h);
+    let can_substitute = |c: &str, h: &HostName| h != host && seen.up(c, h) && !seen.is_poor_substitute(c, h, host);
+    let up_after = |c: &str, h: &HostName| if is_part(c, component) { can_substitute(c, h) } else { seen.runs(c, h) };
+    let up_if_healthy = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
+    let settled = rule.as_settled(&up_now);
     let holds = |up: &dyn Fn(&str, &HostName) -> bool| settled.holds(Losses::AtOnce, up);
     // Copies that each lack different writes still serve together, until one of them stops.
-    holds(&|c, h| seen.runs(c, h)) && !holds(&then) && rule.holds(Losses::AtOnce, &at_best)
+    holds(&|c, h| seen.runs(c, h)) && !holds(&up_after) && rule.holds(Losses::AtOnce, &up_if_healthy)
 }

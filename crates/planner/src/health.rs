@@ -25,7 +25,7 @@ pub(crate) const MARGIN_LIMIT: usize = 4;
 #[serde(rename_all = "camelCase")]
 pub enum State {
     Healthy,
-    /// It works, but with less failure tolerance than the cluster file provides.
+    /// Working, but with less failure tolerance than the cluster file provides.
     Degraded,
     Lost,
 }
@@ -38,10 +38,10 @@ pub struct Health {
     pub capabilities: Vec<CapabilityHealth>,
     pub components: Vec<ComponentHealth>,
     pub hosts: Vec<HostHealth>,
-    /// The checks of an installed platform, including its single points of failure; for `status` alone.
+    /// The checks of an installed platform, including its single points of failure. Only `status` sets them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub platform: Vec<Check>,
-    /// The failure tolerance of the pods on Kubernetes; for `status` alone.
+    /// The failure tolerance of the pods on Kubernetes. Only `status` sets it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub placement: Option<Placement>,
     /// Informational notes that are not faults of the cluster.
@@ -65,7 +65,7 @@ pub struct CapabilityHealth {
     /// The failure tolerance when everything is up.
     pub full_margin: Option<usize>,
     pub notes: Vec<Note>,
-    /// It runs outside the cluster, so its failure tolerance is unknown.
+    /// Whether the capability runs outside the cluster, so that its failure tolerance is unknown.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub external: bool,
     /// If services contribute to the capability: each of them, and the remainder without a `service`.
@@ -147,15 +147,15 @@ impl Health {
                 host.notes.push(note.clone());
             }
         }
-        let Some((most, why)) = impairment.limit() else { return };
+        let Some((max_margin, why)) = impairment.limit() else { return };
         let lower = |health: &mut CapabilityHealth| {
             health.state = health.state.max(State::Degraded);
-            health.margin = health.margin.map(|margin| margin.min(most));
+            health.margin = health.margin.map(|margin| margin.min(max_margin));
             health.notes.push(why.clone());
         };
-        if let Some(whole) = self.capabilities.iter_mut().find(|it| it.capability == impairment.capability) {
-            lower(whole);
-            if let Some(part) = whole.parts.iter_mut().find(|part| part.service.is_none()) {
+        if let Some(capability) = self.capabilities.iter_mut().find(|it| it.capability == impairment.capability) {
+            lower(capability);
+            if let Some(part) = capability.parts.iter_mut().find(|part| part.service.is_none()) {
                 lower(part);
             }
         }
@@ -181,7 +181,7 @@ impl Health {
             && self.components.iter().all(|c| works_or_yields(c) || is_not_awaited(c))
     }
 
-    /// Like [`Self::settled`] while hosts are unreachable: no capability is lost, and all reachable members work.
+    /// Like [`Self::is_settled`] while hosts are unreachable: no capability is lost, and all reachable members work.
     pub fn settled_without(&self, cluster: &Cluster, absent: &BTreeMap<HostName, Note>) -> bool {
         let absent_members = |c: &ComponentHealth| {
             let hosts = components::hosts_of(cluster, &c.component);
@@ -194,9 +194,9 @@ impl Health {
 
     /// The first remaining fault and its host, to show while waiting.
     pub fn unsettled(&self) -> Option<(&HostName, Note)> {
-        let mut unwell: Vec<_> = self.components.iter().filter(|c| !c.notes.is_empty()).collect();
-        unwell.sort_by_key(|c| c.healthy == c.total);
-        unwell.first().and_then(|c| c.notes.first()).map(|(host, note)| (host, note.clone()))
+        let mut faulty: Vec<_> = self.components.iter().filter(|c| !c.notes.is_empty()).collect();
+        faulty.sort_by_key(|c| c.healthy == c.total);
+        faulty.first().and_then(|c| c.notes.first()).map(|(host, note)| (host, note.clone()))
     }
 }
 
@@ -215,40 +215,41 @@ fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
     let watched = components::monitored_external_dependencies(seen.cluster);
     let is_observed = |rule: &Rule| {
         !rule.leaves().is_empty()
-            || rule.external_dependencies().iter().any(|what| watched.iter().any(|(w, _)| w == what))
+            || rule.external_dependencies().iter().any(|dependency| watched.iter().any(|(w, _)| w == dependency))
     };
     let rules = components::capabilities(seen.cluster).into_iter().filter(|(_, rule)| is_observed(rule));
     let mut remarks = BTreeSet::new();
     let has_services = |capability| components::named_services(seen.cluster).any(|s| s.capability == capability);
     let scopes = if seen.cluster.services.is_empty() { vec![] } else { components::scopes(seen.cluster) };
     let mut capabilities = Vec::new();
-    for (which, rule) in rules {
-        let foundation = components::foundation(seen.cluster, which);
+    for (kind, rule) in rules {
+        let foundation = components::foundation(seen.cluster, kind);
         let needs = |it: &model::Service| {
-            foundation.contains(&it.capability) && components::needs_services(which, it.capability)
+            foundation.contains(&it.capability) && components::needs_services(kind, it.capability)
         };
         let found = findings(seen, from_operator, &foundation, &needs);
-        let mut whole = capability_health(seen, from_operator, &mut remarks, (which, &rule), found);
+        let mut overall = capability_health(seen, from_operator, &mut remarks, (kind, &rule), found);
         let parts =
-            scopes.iter().filter(|s| s.subject.capability == which && has_services(which) && is_observed(&s.rule));
-        whole.parts = parts.map(|scope| part_health(seen, from_operator, scope)).collect();
-        capabilities.push(whole);
+            scopes.iter().filter(|s| s.subject.capability == kind && has_services(kind) && is_observed(&s.rule));
+        overall.parts = parts.map(|scope| part_health(seen, from_operator, scope)).collect();
+        capabilities.push(overall);
     }
     remarks.extend(seen.reports.values().flatten().flat_map(restore_remarks));
     let components = components::all()
         .iter()
         .flat_map(|component| component.parts(seen.cluster).into_iter().map(move |part| (*component, part)))
         .filter_map(|(component, (leaf, hosts))| {
-            let together = component.monitoring().cross_host_faults(seen.cluster, seen.reports);
+            let cross_host = component.monitoring().cross_host_faults(seen.cluster, seen.reports);
             let probed: Vec<_> = hosts.iter().filter(|h| is_probed(component, &leaf, seen.cluster, h)).collect();
-            let of_part = |(_, note): &(HostName, Note)| leaf == component.id() || note.args.get("part") == Some(&leaf);
+            let belongs_to_part =
+                |(_, note): &(HostName, Note)| leaf == component.id() || note.args.get("part") == Some(&leaf);
             let notes = probed.iter().flat_map(|h| member_notes(seen, &leaf, &h.name));
             (!probed.is_empty()).then(|| ComponentHealth {
                 healthy: probed.iter().filter(|h| seen.up(&leaf, &h.name)).count(),
                 total: probed.len(),
                 failed: probed.iter().filter(|h| !seen.up(&leaf, &h.name)).map(|h| h.name.clone()).collect(),
                 unreachable: probed.iter().filter(|h| !seen.reports.contains_key(&h.name)).count(),
-                notes: notes.chain(together.into_iter().filter(of_part)).collect(),
+                notes: notes.chain(cross_host.into_iter().filter(belongs_to_part)).collect(),
                 component: leaf.clone(),
             })
         })
@@ -256,8 +257,8 @@ fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
     remarks.extend(components::all().iter().flat_map(|c| c.monitoring().remarks(seen.cluster, seen.reports)));
     let hosts = hosts_health(seen, &components);
     let worst = capabilities.iter().map(|c| c.state).max().unwrap_or(State::Healthy);
-    let any_wrong = hosts.iter().any(|h| h.state != State::Healthy);
-    let state = if worst == State::Healthy && any_wrong { State::Degraded } else { worst };
+    let has_unhealthy_host = hosts.iter().any(|h| h.state != State::Healthy);
+    let state = if worst == State::Healthy && has_unhealthy_host { State::Degraded } else { worst };
     let remarks = remarks.into_iter().collect();
     Health {
         cluster: seen.cluster.name.clone(),
@@ -296,39 +297,41 @@ fn capability_health(
     let up = |c: &str, h: &HostName| seen.up(c, h);
     let failsafe = crate::leases::failsafe_rule(seen, capability, rule);
     let settled = seen.effective_rule(failsafe.as_ref().unwrap_or(rule));
-    let now = survival::margin(&settled, &hosts, Losses::AtOnce, &up, MARGIN_LIMIT);
+    let current = survival::margin(&settled, &hosts, Losses::AtOnce, &up, MARGIN_LIMIT);
     let full = survival::margin(rule, &hosts, Losses::AtOnce, &|_, _| true, MARGIN_LIMIT);
     let mut notes = Vec::new();
-    let outside = |what: &str| seen.external_works(what);
+    let external_works = |dependency: &str| seen.external_works(dependency);
     let leaves = rule.leaves();
     // If the copies each lack different writes, every file still has a current copy while all of them run.
     let all_run = |component: &str| leaves.iter().all(|(c, h)| *c != component || seen.runs(c, h));
-    let together = |c: &str, h: &HostName| seen.up(c, h) || (seen.runs(c, h) && all_run(c));
-    let healing = !now.works && settled.holds_with(Losses::AtOnce, &together, &outside);
-    let mut works = healing || (now.works && settled.holds_with(Losses::AtOnce, &up, &outside));
-    let lost = rule.external_dependencies().into_iter().filter(|what| !outside(what));
-    notes.extend(lost.map(|what| Note::new("outside-lost").with("what", what)));
+    let serves_jointly = |c: &str, h: &HostName| seen.up(c, h) || (seen.runs(c, h) && all_run(c));
+    let healing = !current.works && settled.holds_with(Losses::AtOnce, &serves_jointly, &external_works);
+    let mut works = healing || (current.works && settled.holds_with(Losses::AtOnce, &up, &external_works));
+    let lost = rule.external_dependencies().into_iter().filter(|dependency| !external_works(dependency));
+    notes.extend(lost.map(|dependency| Note::new("outside-lost").with("what", dependency)));
     for (host, reports) in seen.reports {
-        let counts = |r: &ProbeReport| leaves.iter().any(|(component, of)| *component == r.component && *of == host);
-        if reports.iter().any(|r| r.readings.contains_key(BLOCKS_CLUSTER) && counts(r)) {
+        let is_in_rule = |r: &ProbeReport| {
+            leaves.iter().any(|(component, leaf_host)| *component == r.component && *leaf_host == host)
+        };
+        if reports.iter().any(|r| r.readings.contains_key(BLOCKS_CLUSTER) && is_in_rule(r)) {
             works = false;
             notes.push(Note::new("held-up").with("host", host));
         }
     }
-    let mut most = if healing { 0 } else { now.survives.unwrap_or(MARGIN_LIMIT) };
+    let mut max_margin = if healing { 0 } else { current.survives.unwrap_or(MARGIN_LIMIT) };
     let impaired = seen.impaired_hosts();
     if !impaired.is_empty() || leaves.iter().any(|(c, h)| is_unconfirmed(seen, c, h)) {
         let is_reliable =
             |c: &str, h: &HostName| seen.up(c, h) && !impaired.contains(h.as_str()) && !is_unconfirmed(seen, c, h);
         let reliable = survival::margin(&settled, &hosts, Losses::AtOnce, &is_reliable, MARGIN_LIMIT);
-        most = most.min(if reliable.works { reliable.survives.unwrap_or(MARGIN_LIMIT) } else { 0 });
+        max_margin = max_margin.min(if reliable.works { reliable.survives.unwrap_or(MARGIN_LIMIT) } else { 0 });
     }
     if leased.is_some() {
-        most = 0;
+        max_margin = 0;
         notes.push(Note::new(wire::NO_FAILOVER));
     }
     if failsafe.is_some() {
-        most = 0;
+        max_margin = 0;
         notes.push(Note::new(wire::FAILSAFE));
     }
     for finding in paused.into_iter().flat_map(|pause| pause.findings(seen)).chain(found) {
@@ -338,7 +341,7 @@ fn capability_health(
                 notes.push(note);
             }
             Finding::Degraded(note) => notes.push(note),
-            Finding::Tolerates(hosts) => most = most.min(hosts),
+            Finding::Tolerates(hosts) => max_margin = max_margin.min(hosts),
             Finding::Remark(note) => {
                 remarks.insert(note);
             }
@@ -350,7 +353,7 @@ fn capability_health(
         // No host was reached, so any specific cause would be a guess.
         notes = vec![Note::new("no-host-reached")];
     }
-    let margin = works.then_some(most);
+    let margin = works.then_some(max_margin);
     let full_margin = full.works.then_some(full.survives.unwrap_or(MARGIN_LIMIT));
     let state = match (works, margin < full_margin || !notes.is_empty()) {
         (false, _) => State::Lost,
@@ -396,15 +399,15 @@ fn hosts_health(seen: ClusterReports<'_>, components: &[ComponentHealth]) -> Vec
         let members = components::hosts_of(seen.cluster, &c.component).into_iter().map(|host| &host.name);
         failing.extend(members.filter(|host| !seen.up(&c.component, host)));
     }
-    let of = |host: &model::Host| {
+    let health_of = |host: &model::Host| {
         host_health(seen, host, notes.get(&host.name).cloned().unwrap_or_default(), failing.contains(&host.name))
     };
-    seen.cluster.hosts.iter().map(of).collect()
+    seen.cluster.hosts.iter().map(health_of).collect()
 }
 
-fn host_health(seen: ClusterReports<'_>, host: &model::Host, of_components: Vec<Note>, failing: bool) -> HostHealth {
+fn host_health(seen: ClusterReports<'_>, host: &model::Host, component_notes: Vec<Note>, failing: bool) -> HostHealth {
     let reached = seen.reports.contains_key(&host.name);
-    let notes: Vec<Note> = seen.absent.get(&host.name).cloned().into_iter().chain(of_components).collect();
+    let notes: Vec<Note> = seen.absent.get(&host.name).cloned().into_iter().chain(component_notes).collect();
     let state = match (reached, failing || !notes.is_empty()) {
         (false, _) => State::Lost,
         (true, true) => State::Degraded,

@@ -40,8 +40,8 @@ fn systemd_version_error(printed: &str) -> Option<Note> {
 
 fn noexec_error(table: &str) -> Option<Note> {
     let mounts = table.lines().filter_map(|line| line.split(' ').nth(1).zip(line.split(' ').nth(3)));
-    let above = mounts.filter(|(point, _)| Path::new(ENGINES).starts_with(point));
-    let (point, options) = above.max_by_key(|(point, _)| point.len())?;
+    let ancestors = mounts.filter(|(point, _)| Path::new(ENGINES).starts_with(point));
+    let (point, options) = ancestors.max_by_key(|(point, _)| point.len())?;
     options.split(',').any(|option| option == "noexec").then(|| Note::new("preflight-noexec").with("mount", point))
 }
 

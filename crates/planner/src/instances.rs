@@ -15,7 +15,7 @@ use crate::health::ClusterReports;
 pub enum UnitState {
     Running,
     Starting,
-    /// It has exited, and systemd is about to start it again.
+    /// The process has exited, and systemd is about to start it again.
     Restarting,
     Stopping,
     Stopped,
@@ -65,7 +65,7 @@ pub struct Instance {
     pub restarts: Option<u32>,
     /// Whether the host is in maintenance. A drained host is not.
     pub maintenance: bool,
-    /// Why it is not healthy, or else that its singleton has no active instance.
+    /// Why the instance is unhealthy, or else a note that its singleton has no active instance.
     pub note: Option<Note>,
 }
 
@@ -84,7 +84,7 @@ pub fn units(cluster: &Cluster, service: &Service) -> Option<Units> {
     Some(Units { enabled: service_unit(cluster, &service_leaf(&service.name))?, server })
 }
 
-/// Whether a singleton may run on a host. Unlike its probe, this also identifies an active instance that is unhealthy.
+/// Queries whether a singleton may run on a host. Unlike its probe, this also identifies an unhealthy active instance.
 pub fn holds_lease(service: &Service) -> Query<bool> {
     query::exists(wire::singleton::permit(&service.name))
 }
@@ -101,7 +101,7 @@ pub fn instances(
     facts: &BTreeMap<HostName, Facts>,
     status: &dyn Fn(&Facts, &str) -> Option<UnitStatus>,
 ) -> Vec<Instance> {
-    let listed = Maintenance::latest(facts.values().map(|facts| facts.maintenance.clone())).hosts;
+    let maintenance_hosts = Maintenance::latest(facts.values().map(|facts| facts.maintenance.clone())).hosts;
     let instance = |service: &Service, host: &HostName| {
         let (facts, units) = (facts.get(host), units(seen.cluster, service));
         let active = service.is_singleton() && facts.and_then(|facts| facts.get(&holds_lease(service))) == Some(&true);
@@ -127,18 +127,18 @@ pub fn instances(
             role: if active { Some(SingletonRole::Active) } else { standby.then_some(SingletonRole::Standby) },
             since_ms: status.and_then(|status| status.since_ms),
             restarts: status.and_then(|status| status.restarts).filter(|_| !service.is_singleton()),
-            maintenance: listed.iter().any(|entry| entry.quiet && entry.host == host.as_str()),
+            maintenance: maintenance_hosts.iter().any(|entry| entry.quiet && entry.host == host.as_str()),
             note,
         }
     };
-    let of_service = |service: &Service| {
+    let instances_of = |service: &Service| {
         let mut all: Vec<_> = service.hosts().iter().map(|host| instance(service, host)).collect();
         if service.is_singleton() {
             note_missing_active(&mut all);
         }
         all
     };
-    seen.cluster.services.iter().flat_map(of_service).collect()
+    seen.cluster.services.iter().flat_map(instances_of).collect()
 }
 
 /// Standbys pass their health check while a singleton is down, so their rows alone would hide the outage.

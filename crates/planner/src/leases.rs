@@ -1,6 +1,6 @@
-//! Capabilities while coordination is read-only. Existing leases are renewed, so their holders keep serving, but no other
-//! host can acquire one: the capability works and tolerates no failure. The same holds for a failsafe member while
-//! coordination is down.
+//! Capabilities while coordination is read-only. Existing leases are renewed, so their holders keep serving, but no
+//! other host can acquire one: the capability works and tolerates no failure. The same holds for a failsafe member
+//! while coordination is down.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,8 @@ use wire::{FAILSAFE, Note, ProbeReport, READ_ONLY};
 
 use crate::reports::ClusterReports;
 
-/// The reports with read-only members counted as working, if there are any and the capability only needs leases from them.
+/// The reports with read-only members counted as working, if there are any and the capability only needs leases from
+/// them.
 pub(crate) fn reports_for(
     seen: ClusterReports<'_>,
     capability: Capability,
@@ -55,18 +56,18 @@ pub(crate) fn failsafe_rule(seen: ClusterReports<'_>, capability: Capability, ru
     dependents.map(|component| component.id()).eq([failsafe.as_str()]).then(|| Rule::All(remaining.cloned().collect()))
 }
 
-/// The reports by which to guard the restart of a member of the read-only store itself. Its members still form the
-/// quorum that renews leases, so they count as working. `None` for other components, and if no quorum can exist without
-/// this member.
+/// The reports that the guard uses to restart a member of the read-only store itself. Its members still form the quorum
+/// that renews leases, so they count as working. `None` for other components, and if no quorum can exist without this
+/// member.
 pub(crate) fn reports_for_restart(
     seen: ClusterReports<'_>,
     component: &str,
     host: &HostName,
 ) -> Option<BTreeMap<HostName, Vec<ProbeReport>>> {
     seen.reports.values().flatten().find(|r| r.component == component && r.readings.contains_key(READ_ONLY))?;
-    let stays = |_: &str, other: &HostName| other != host;
+    let remains_up = |_: &str, other: &HostName| other != host;
     let rules = components::by_id(component)?.failure_model().rules(seen.cluster);
-    if !rules.iter().all(|(_, rule)| rule.holds(Losses::AtOnce, &stays)) {
+    if !rules.iter().all(|(_, rule)| rule.holds(Losses::AtOnce, &remains_up)) {
         return None;
     }
     let mut reports = seen.reports.clone();
@@ -76,9 +77,10 @@ pub(crate) fn reports_for_restart(
     Some(reports)
 }
 
-/// Refuses to stop anything that such a capability depends on. `stops` selects components on hosts.
+/// Refuses to stop a component that a capability without failover depends on. `stops` selects components on hosts.
 pub(crate) fn guard(seen: ClusterReports<'_>, stops: &dyn Fn(&str, &HostName) -> bool) -> Result<(), Note> {
-    // The platform needs leases only through its database, which is guarded by itself. Its other parts stay repairable.
+    // The platform needs leases only through its database, which is guarded separately. Its other parts stay
+    // repairable.
     let guarded = components::capabilities(seen.cluster).into_iter().filter(|(it, _)| *it != Capability::Platform);
     for (capability, rule) in guarded {
         if let Some(rule) = failsafe_rule(seen, capability, &rule)

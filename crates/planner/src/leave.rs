@@ -33,15 +33,15 @@ pub fn removal_actions(cluster: &Cluster, host: &HostName) -> Vec<RemovalAction>
     // A drain may be refused, so it comes while the host still has all its votes.
     let (drains, votes): (Vec<_>, Vec<_>) =
         removals.partition(|(_, resources)| resources.iter().any(Resource::takes_long));
-    let of = |(component, resources)| RemovalAction::RemoveMember { component, resources };
-    let (drains, votes) = (drains.into_iter().map(of), votes.into_iter().map(of));
+    let to_action = |(component, resources)| RemovalAction::RemoveMember { component, resources };
+    let (drains, votes) = (drains.into_iter().map(to_action), votes.into_iter().map(to_action));
     drains.chain([RemovalAction::HandOver]).chain(votes).chain([RemovalAction::Withdraw]).collect()
 }
 
 /// The hosts of `before` that `after` has neither by name nor by address.
 pub fn dropped<'c>(before: &'c Cluster, after: &Cluster) -> Vec<&'c Host> {
-    let stays = |host: &&Host| after.hosts.iter().any(|h| h.name == host.name || h.address == host.address);
-    before.hosts.iter().filter(|host| !stays(host)).collect()
+    let is_kept = |host: &&Host| after.hosts.iter().any(|h| h.name == host.name || h.address == host.address);
+    before.hosts.iter().filter(|host| !is_kept(host)).collect()
 }
 
 /// The hosts of `after` that `before` has neither by name nor by address.
@@ -49,9 +49,14 @@ pub fn added<'c>(before: &Cluster, after: &'c Cluster) -> Vec<&'c Host> {
     dropped(after, before)
 }
 
-/// The hosts of a file that must join the cluster, including those that reuse the name or the address of a leaving host.
+/// The hosts of a file that must join the cluster, including those that reuse the name or the address of a leaving
+/// host.
 pub fn joining<'c>(before: &Cluster, after: &'c Cluster) -> Vec<&'c Host> {
-    after.hosts.iter().filter(|host| before.host(&host.name).is_none_or(|was| was.address != host.address)).collect()
+    after
+        .hosts
+        .iter()
+        .filter(|host| before.host(&host.name).is_none_or(|previous| previous.address != host.address))
+        .collect()
 }
 
 /// The components that keep data on a host.
@@ -62,17 +67,23 @@ pub fn stateful_components<'c>(
     components::on(cluster, host).filter(|component| component.data_unit().is_some())
 }
 
-/// The stateful groups of `former` that its successor is not a member of in the intermediate cluster `both`.
-pub fn missing_groups(both: &Cluster, former: &HostName) -> Vec<&'static dyn Component> {
-    let joins =
-        |c: &&dyn Component| both.successor(former).is_some_and(|new| c.hosts(both).iter().any(|h| h.name == new.name));
-    both.host(former).into_iter().flat_map(|host| stateful_components(both, host)).filter(|c| !joins(c)).collect()
+/// The stateful groups of `former` that its successor is not a member of in the intermediate cluster `combined`.
+pub fn missing_groups(combined: &Cluster, former: &HostName) -> Vec<&'static dyn Component> {
+    let joins = |c: &&dyn Component| {
+        combined.successor(former).is_some_and(|new| c.hosts(combined).iter().any(|h| h.name == new.name))
+    };
+    combined
+        .host(former)
+        .into_iter()
+        .flat_map(|host| stateful_components(combined, host))
+        .filter(|c| !joins(c))
+        .collect()
 }
 
-/// Whether every capability of `after` can work with only the members of the intermediate cluster `both`. It cannot if
-/// `after` names a successor for a role that no other host has.
-pub fn covers(both: &Cluster, after: &Cluster) -> bool {
-    let rules = components::capabilities(both);
+/// Whether every capability of `after` can work with only the members of the intermediate cluster `combined`. It cannot
+/// if `after` assigns a successor to a role that no other host has.
+pub fn covers(combined: &Cluster, after: &Cluster) -> bool {
+    let rules = components::capabilities(combined);
     components::capabilities(after).into_iter().all(|(capability, rule)| {
         let leaves: Vec<_> =
             rules.iter().filter(|(c, _)| *c == capability).flat_map(|(_, rule)| rule.leaves()).collect();
@@ -97,29 +108,30 @@ pub fn check_successors_joined(seen: ClusterReports<'_>, leaving: &[HostName]) -
 pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
     let (before, after) = (model::parse(applied).ok()?, model::parse(next).ok()?);
     let mut new = added(&before, &after);
-    let mut both = None;
+    let mut combined = None;
     for former in dropped(&before, &after) {
         let Some(at) = new.iter().position(|host| host.roles == former.roles) else { continue };
         let pair = (former.name.as_str(), new.remove(at).name.as_str());
-        let text = both.as_ref().map_or(applied, |(text, _): &(String, _)| text);
+        let text = combined.as_ref().map_or(applied, |(text, _): &(String, _)| text);
         // A replicated database has at most three hosts, so the successor may have to join it afterwards.
         let intermediate = |without| {
             let text = model::edit::with_pending_successor(text, next, pair, without)?;
             let cluster = model::parse(&text).ok().filter(|cluster| can_grow_to(&before, cluster, &former.name))?;
             Some((text, cluster))
         };
-        both = Some(intermediate(None).or_else(|| intermediate(Some(Role::Database)))?);
+        combined = Some(intermediate(None).or_else(|| intermediate(Some(Role::Database)))?);
     }
-    both
+    combined
 }
 
-/// Whether a run can reach `both`: every copy of data stays on its host, and the groups of `former` get a successor.
-fn can_grow_to(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
+/// Whether a run can reach `combined`: every copy of data stays on its host, and the groups of `former` get a
+/// successor.
+fn can_grow_to(before: &Cluster, combined: &Cluster, former: &HostName) -> bool {
     let keeps =
-        |host: &Host| stateful_components(before, host).all(|c| c.hosts(both).iter().any(|h| h.name == host.name));
+        |host: &Host| stateful_components(before, host).all(|c| c.hosts(combined).iter().any(|h| h.name == host.name));
     before.hosts.iter().all(keeps)
-        && components::all().iter().all(|component| component.preflight().change_refusal(before, both).is_none())
-        && missing_groups(both, former).iter().all(|component| component.descriptor().replacement_joins_later)
+        && components::all().iter().all(|component| component.preflight().change_refusal(before, combined).is_none())
+        && missing_groups(combined, former).iter().all(|component| component.descriptor().replacement_joins_later)
 }
 
 /// A note for each unfinished replacement.
@@ -140,8 +152,8 @@ mod tests {
     /// The groups that the successor joins only after the removal; `None` if it cannot join first at all.
     fn later(text: &str, former: &str) -> Option<Vec<&'static str>> {
         let next = model::edit::with_successor(text, former, "new", "10.88.0.77".parse().unwrap()).unwrap();
-        let (_, both) = with_successors(text, &next)?;
-        Some(missing_groups(&both, &former.into()).iter().map(|component| component.id()).collect())
+        let (_, combined) = with_successors(text, &next)?;
+        Some(missing_groups(&combined, &former.into()).iter().map(|component| component.id()).collect())
     }
 
     #[test]
@@ -158,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn a_successor_does_not_cover_a_role_that_names_only_the_former_host() {
+    fn a_successor_does_not_cover_a_vip_whose_only_candidate_is_the_old_host() {
         let covered = |text: &str| {
             let next = model::edit::with_successor(text, "node3", "new", "10.88.0.77".parse().unwrap()).unwrap();
             covers(&with_successors(text, &next).unwrap().1, &model::parse(&next).unwrap())
@@ -168,28 +180,28 @@ mod tests {
     }
 
     #[test]
-    fn several_are_replaced_at_once() {
+    fn several_hosts_can_be_replaced_at_once() {
         let next =
             GALERA.replace("node1", "node4").replace("0.11", "0.14").replace("node2", "node5").replace("0.12", "0.15");
-        let (_, both) = with_successors(GALERA, &next).unwrap();
-        let notes: Vec<_> = unfinished_replacements(&both).map(|note| note.to_string()).collect();
+        let (_, combined) = with_successors(GALERA, &next).unwrap();
+        let notes: Vec<_> = unfinished_replacements(&combined).map(|note| note.to_string()).collect();
         let each = |old: u8, new: u8| format!("replacement-not-ended host=node{old} successor=node{new}");
         assert_eq!(notes, [each(1, 4), each(2, 5)]);
     }
 
     #[test]
-    fn the_database_is_handed_over_while_the_host_still_has_its_vote() {
-        let moves = removal_actions(&model::parse(REPLICATION).unwrap(), &"node1".into());
+    fn database_handover_precedes_etcd_member_removal() {
+        let actions = removal_actions(&model::parse(REPLICATION).unwrap(), &"node1".into());
         assert!(
             matches!(
-                moves[..],
+                actions[..],
                 [
                     RemovalAction::HandOver,
                     RemovalAction::RemoveMember { component: "etcd", .. },
                     RemovalAction::Withdraw
                 ]
             ),
-            "{moves:?}"
+            "{actions:?}"
         );
     }
 }

@@ -38,19 +38,19 @@ pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
     parts.iter().for_each(|part| by_host.entry(&part.host).or_default().push(part));
     for (host, facts) in facts {
         let parts = by_host.remove(host).unwrap_or_default();
-        let wanted: Vec<&Resource> = parts.iter().flat_map(|p| &p.resources).collect();
+        let desired: Vec<&Resource> = parts.iter().flat_map(|p| &p.resources).collect();
         let in_use = parts.iter().flat_map(|p| p.component.in_use(facts));
-        let keys: Vec<String> = wanted.iter().map(|r| r.key()).chain(in_use).collect();
+        let keys: Vec<String> = desired.iter().map(|r| r.key()).chain(in_use).collect();
         // A host that returns to packages keeps the image's resources until the packages are installed.
-        let from_image = wanted.iter().any(|r| matches!(r, Resource::Package { image: Some(_), .. }));
-        let certificates: Vec<String> = wanted
+        let from_image = desired.iter().any(|r| matches!(r, Resource::Package { image: Some(_), .. }));
+        let certificates: Vec<String> = desired
             .iter()
             .filter_map(|r| match r {
                 Resource::Certificate(c) => Some(format!("file:{}/", c.dir.display())),
                 _ => None,
             })
             .collect();
-        let left: Vec<String> = facts
+        let obsolete: Vec<String> = facts
             .owned
             .iter()
             .filter(|k| !keys.contains(k))
@@ -59,8 +59,8 @@ pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
             .filter(|k| !RETAINED_KINDS.iter().any(|p| k.starts_with(p)))
             .cloned()
             .collect();
-        if !left.is_empty() {
-            leftovers.insert(host.clone(), left);
+        if !obsolete.is_empty() {
+            leftovers.insert(host.clone(), obsolete);
         }
     }
     leftovers
@@ -74,7 +74,7 @@ pub fn serving_data(key: &str) -> Option<&'static dyn Component> {
 
 /// The steps that remove the leftovers.
 pub fn steps(leftovers: &BTreeMap<HostName, Vec<String>>) -> Vec<Step> {
-    let of_host = |(host, keys): (&HostName, &Vec<String>)| {
+    let host_steps = |(host, keys): (&HostName, &Vec<String>)| {
         let (late, early): (Vec<_>, Vec<_>) =
             keys.iter().filter(|k| serving_data(k).is_none()).cloned().partition(|k| goes_with_units(k));
         // Stop units before their files are removed. Otherwise, remove in reverse creation order.
@@ -82,7 +82,7 @@ pub fn steps(leftovers: &BTreeMap<HostName, Vec<String>>) -> Vec<Step> {
         let early: Vec<_> = early.into_iter().rev().collect();
         [(Stage::Configure, early), (Stage::Run, [units, rest].concat())].map(|(stage, keys)| step(host, stage, keys))
     };
-    leftovers.iter().flat_map(of_host).filter(|s| !s.resources.is_empty()).collect()
+    leftovers.iter().flat_map(host_steps).filter(|s| !s.resources.is_empty()).collect()
 }
 
 fn goes_with_units(key: &str) -> bool {

@@ -1,4 +1,4 @@
-//! What the platform's login probe means for a run that waits for it.
+//! Decides from the login probe how long a run waits for the platform.
 
 use components::{Capability, RELEASE};
 use model::Cluster;
@@ -10,11 +10,11 @@ use crate::health::Health;
 /// How long a run waits if everything but the platform works.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PlatformWait {
-    /// It is not installed, and this run has not tried to change that.
+    /// The platform is not installed, and this run has not tried to install it.
     Skipped,
-    /// As for any other fault.
+    /// The same wait as for any other fault.
     Normal,
-    /// Its pods may be starting, which takes minutes.
+    /// The platform's pods may be starting, which takes minutes.
     Extended,
 }
 

@@ -19,7 +19,7 @@ pub(crate) fn add_dependencies(steps: &mut Vec<Step>, memberships: &BTreeMap<&st
     finish_with_final_steps(steps);
 }
 
-/// Lets the steps that depend on the whole cluster wait for all others, including those of later passes.
+/// Makes the steps that depend on the whole cluster wait for all others, including those of later passes.
 fn finish_with_final_steps(steps: &mut [Step]) {
     let is_final = |step: &Step| step.resources.iter().any(|resource| resource.final_step_limit_s().is_some());
     let (last, others): (Vec<_>, Vec<_>) = steps.iter_mut().partition(|step| is_final(step));
@@ -42,7 +42,7 @@ fn add_basic_dependencies(steps: &mut [Step], memberships: &BTreeMap<&str, Membe
         by_component.entry(entry.1.as_str()).or_default().push(entry);
     }
     let predecessors = rolling_predecessors(steps, memberships);
-    let later: Vec<_> = components::all().iter().map(|c| c.id()).filter(|id| follows_leftovers(id)).collect();
+    let after_leftovers: Vec<_> = components::all().iter().map(|c| c.id()).filter(|id| follows_leftovers(id)).collect();
     for step in steps {
         let (after, after_everywhere) =
             (components::after(&step.component), components::after_everywhere(&step.component));
@@ -59,13 +59,14 @@ fn add_basic_dependencies(steps: &mut [Step], memberships: &BTreeMap<&str, Membe
         let initial_member = bootstraps(&step.host);
         let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.when_ready);
         let first = |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.prepares_host);
-        let signs = step.issues_certificate();
-        let names_source = |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.names_package_source);
+        let issues_certificate = step.issues_certificate();
+        let configures_source =
+            |id: &str| components::by_id(id).is_some_and(|c| c.descriptor().order.names_package_source);
         let installs =
             step.resources.iter().any(|r| matches!(r, Resource::Package { image: None, .. } | Resource::Release(_)));
-        let for_packages = |other: &str| match names_source(&step.component) {
+        let for_packages = |other: &str| match configures_source(&step.component) {
             true => after.contains(&other),
-            false => installs && names_source(other),
+            false => installs && configures_source(other),
         };
         // The components whose steps on other hosts the rules below can select. Trying all pairs would be quadratic.
         let remote: Vec<&str> = match step.stage {
@@ -79,7 +80,7 @@ fn add_basic_dependencies(steps: &mut [Step], memberships: &BTreeMap<&str, Membe
         let remote = remote.into_iter().filter_map(|id| by_component.get(id));
         for (id, other, host, stage, _) in by_host.get(&step.host).into_iter().chain(remote).flatten().copied() {
             let same_host = *host == step.host;
-            let wanted = match step.stage {
+            let is_needed = match step.stage {
                 Stage::Configure => {
                     // A host's certificates and accounts follow its identity. Everything follows its firewall, or a
                     // member would wait for peers that cannot connect.
@@ -87,12 +88,12 @@ fn add_basic_dependencies(steps: &mut [Step], memberships: &BTreeMap<&str, Membe
                     same_host
                         && match stage {
                             Stage::Configure => (first(other) || for_packages(other)) && !first(&step.component),
-                            _ => first(other) && signs,
+                            _ => first(other) && issues_certificate,
                         }
                 }
                 // The replacement of a leftover unit starts first.
                 Stage::Run if step.component == LEFTOVERS => {
-                    (*stage == Stage::Run && other != LEFTOVERS && !later.contains(&other.as_str()))
+                    (*stage == Stage::Run && other != LEFTOVERS && !after_leftovers.contains(&other.as_str()))
                         || (same_host && other == LEFTOVERS && *stage == Stage::Configure)
                 }
                 Stage::Run => {
@@ -113,7 +114,7 @@ fn add_basic_dependencies(steps: &mut [Step], memberships: &BTreeMap<&str, Membe
                 }
                 Stage::Once => *other == step.component && *stage == Stage::Run && same_host,
             };
-            if wanted && *id != step.id {
+            if is_needed && *id != step.id {
                 needs.push(id.clone());
             }
         }
@@ -128,8 +129,8 @@ fn starts_server(step: &Step) -> bool {
     step.rolls_back() && step.changes.iter().any(|change| change.kind == ChangeKind::Start)
 }
 
-/// New servers must not wait for the restart of an existing one: the guard allows that restart only once they serve. The
-/// first new server takes its place, so that one server still starts alone and migrates the schema.
+/// New servers must not wait for the restart of an existing one: the guard allows that restart only once they serve.
+/// The other new servers wait for the first one instead, so that one server still starts alone and migrates the schema.
 fn start_new_servers_first(steps: &mut [Step]) {
     if !steps.iter().any(starts_server) {
         return;
@@ -177,24 +178,24 @@ fn follow_replacements(steps: &mut [Step]) {
 /// Makes a step that uses an endpoint wait for the virtual IPs. Those wait for the removal of leftovers, which
 /// therefore cannot wait for this step.
 fn follow_addresses(steps: &mut [Step]) {
-    let uses = |step: &Step| step.resources.iter().any(Resource::uses_endpoint);
-    let places = |step: &&Step| step.component == VIP && step.stage == Stage::Run;
-    let addresses: Vec<_> = steps.iter().filter(places).map(|step| step.id.clone()).collect();
-    if addresses.is_empty() || !steps.iter().any(uses) {
+    let uses_endpoint = |step: &Step| step.resources.iter().any(Resource::uses_endpoint);
+    let assigns_vips = |step: &&Step| step.component == VIP && step.stage == Stage::Run;
+    let addresses: Vec<_> = steps.iter().filter(assigns_vips).map(|step| step.id.clone()).collect();
+    if addresses.is_empty() || !steps.iter().any(uses_endpoint) {
         return;
     }
-    let later = with_followers(steps, uses);
+    let dependent = with_followers(steps, uses_endpoint);
     for step in steps {
         if step.component == LEFTOVERS {
-            step.needs.retain(|need| !later.contains(need));
-        } else if uses(step) {
+            step.needs.retain(|need| !dependent.contains(need));
+        } else if uses_endpoint(step) {
             step.needs.extend(addresses.iter().cloned());
         }
     }
 }
 
-/// Writes every notifier's configuration before a service is removed. A notifier on a slow host would otherwise report the
-/// removal as an outage.
+/// Writes every notifier's configuration before a service is removed. A notifier on a slow host would otherwise report
+/// the removal as an outage.
 fn configure_notifiers_first(steps: &mut [Step]) {
     let services = format!("file:{}/", wire::service::DIRECTORY);
     let configuration = format!("file:{}", components::notify::CONFIGURATION);
@@ -204,7 +205,7 @@ fn configure_notifiers_first(steps: &mut [Step]) {
     }
     let configures = |step: &&Step| step.changes.iter().any(|c| c.kind == ChangeKind::Change && c.key == configuration);
     let notifiers: Vec<String> = steps.iter().filter(configures).map(|step| step.id.clone()).collect();
-    // Their own prerequisites cannot wait for them.
+    // The prerequisites of the notifier steps cannot wait for those steps.
     let (mut earlier, mut pending) = (BTreeSet::<String>::new(), notifiers.clone());
     while let Some(id) = pending.pop() {
         if earlier.insert(id.clone()) {
@@ -233,13 +234,13 @@ fn followers(steps: &[Step]) -> Vec<Vec<usize>> {
 }
 
 /// The IDs of the selected steps and of all steps that depend on them, directly or indirectly.
-fn with_followers(steps: &[Step], these: impl Fn(&Step) -> bool) -> BTreeSet<String> {
+fn with_followers(steps: &[Step], is_selected: impl Fn(&Step) -> bool) -> BTreeSet<String> {
     let followers = followers(steps);
-    let mut open: Vec<usize> = (0..steps.len()).filter(|at| these(&steps[*at])).collect();
+    let mut pending: Vec<usize> = (0..steps.len()).filter(|at| is_selected(&steps[*at])).collect();
     let mut all = BTreeSet::new();
-    while let Some(at) = open.pop() {
+    while let Some(at) = pending.pop() {
         if all.insert(steps[at].id.clone()) {
-            open.extend(&followers[at]);
+            pending.extend(&followers[at]);
         }
     }
     all
@@ -251,8 +252,8 @@ fn suspend_last(steps: &mut Vec<Step>) {
     let Some(component) = steps.iter().find(|step| step.suspends()).map(|step| step.component.clone()) else { return };
     let next_pass = with_followers(steps, |s| s.suspends() || (s.component == component && s.blocked.is_some()));
     steps.retain(|step| step.suspends() || !next_pass.contains(&step.id));
-    let not_now = with_followers(steps, |step| step.suspends() || step.blocked.is_some());
-    let before: Vec<_> = steps.iter().map(|step| step.id.clone()).filter(|id| !not_now.contains(id)).collect();
+    let deferred = with_followers(steps, |step| step.suspends() || step.blocked.is_some());
+    let before: Vec<_> = steps.iter().map(|step| step.id.clone()).filter(|id| !deferred.contains(id)).collect();
     for step in steps.iter_mut().filter(|step| step.suspends()) {
         step.needs.extend(before.iter().cloned());
         step.needs.sort_unstable();
@@ -267,27 +268,28 @@ fn follows_leftovers(id: &str) -> bool {
 }
 
 /// Maps each disruptive step to the previous one of its component. Steps follow the host order, except that the member
-/// whose disruption costs most goes last.
+/// whose disruption has the most impact goes last.
 fn rolling_predecessors(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> BTreeMap<String, String> {
-    let mut rows: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
+    let mut sequences: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
     for step in steps {
-        let in_turn = components::by_id(&step.component).is_some_and(|c| c.descriptor().rollout == Rollout::OneByOne);
-        if step.disturbs && in_turn {
-            rows.entry(&step.component).or_default().push(step);
+        let is_rolling =
+            components::by_id(&step.component).is_some_and(|c| c.descriptor().rollout == Rollout::OneByOne);
+        if step.disturbs && is_rolling {
+            sequences.entry(&step.component).or_default().push(step);
         }
     }
     let mut predecessors = BTreeMap::new();
-    for (component, mut row) in rows {
+    for (component, mut sequence) in sequences {
         let last = memberships.get(component).and_then(|m| m.last.as_ref());
         let comes_first = |step: &Step, membership: &MembershipPlan| {
-            let by_act = step.resources.iter().any(Resource::is_disruptive)
+            let by_action = step.resources.iter().any(Resource::is_disruptive)
                 && membership.first.iter().any(|(host, _)| *host == step.host);
-            by_act || restarted_first(step, membership).next().is_some()
+            by_action || restarted_first(step, membership).next().is_some()
         };
         let first = |step: &Step| memberships.get(component).is_some_and(|m| comes_first(step, m));
-        // A server that one step starts may be the stand-in that the next restart needs.
-        row.sort_by_key(|step| (!first(step), !starts_server(step), Some(&step.host) == last));
-        predecessors.extend(row.windows(2).map(|pair| (pair[1].id.clone(), pair[0].id.clone())));
+        // A newly started server may be the substitute that the next restart needs.
+        sequence.sort_by_key(|step| (!first(step), !starts_server(step), Some(&step.host) == last));
+        predecessors.extend(sequence.windows(2).map(|pair| (pair[1].id.clone(), pair[0].id.clone())));
     }
     predecessors
 }
@@ -305,14 +307,14 @@ pub(crate) fn sorted(steps: Vec<Step>) -> Vec<Step> {
     let mut unmet = vec![0_usize; steps.len()];
     followers.iter().flatten().for_each(|at| unmet[*at] += 1);
     let mut ready: BTreeSet<usize> = (0..steps.len()).filter(|at| unmet[*at] == 0).collect();
-    let mut open: BTreeMap<usize, Step> = steps.into_iter().enumerate().collect();
-    let mut done = Vec::with_capacity(open.len());
+    let mut remaining: BTreeMap<usize, Step> = steps.into_iter().enumerate().collect();
+    let mut done = Vec::with_capacity(remaining.len());
     // The rules above cannot create a cycle. If they did, `check` would reject the plan.
-    while let Some(at) = ready.pop_first().or_else(|| open.keys().next().copied()) {
-        done.extend(open.remove(&at));
+    while let Some(at) = ready.pop_first().or_else(|| remaining.keys().next().copied()) {
+        done.extend(remaining.remove(&at));
         for follower in &followers[at] {
             unmet[*follower] -= 1;
-            if unmet[*follower] == 0 && open.contains_key(follower) {
+            if unmet[*follower] == 0 && remaining.contains_key(follower) {
                 ready.insert(*follower);
             }
         }

@@ -1,4 +1,4 @@
-//! What goes down if hosts are stopped, and whether an operator may accept that.
+//! Predicts the outage that stopping hosts causes, and decides whether an operator may accept it.
 //!
 //! An outage is acceptable if it ends by starting the hosts again. That holds for stateless components, and for data
 //! with a single copy, for which no other host can take over. It does not hold for a replicated group that loses its
@@ -38,7 +38,7 @@ impl Refusal {
 /// An outage that lasts until the stopped hosts are back. The default is none.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Outage {
-    /// Everything that goes down, including what depends on the `causes`.
+    /// Everything that goes down, including the dependents of `causes`.
     pub subjects: BTreeSet<Subject>,
     causes: Vec<Requirement>,
 }
@@ -49,7 +49,7 @@ impl Outage {
         self.causes.iter().filter(|cause| cause.stateful).map(|cause| cause.subject.clone()).collect()
     }
 
-    /// Whether an [active role](crate::health::leads) may have no other host to move to.
+    /// Whether an [active role](crate::health::held_roles) may have no other host to move to.
     pub fn strands(&self, cluster: &Cluster, role: &str) -> bool {
         let stops = |cause: &Requirement| match role.split_once('-') {
             Some(("vip", name)) => {
@@ -90,16 +90,17 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
         // Copies that each lack different writes still serve together, until one of them stops.
         let leaves = rule.leaves();
         let touched = |component: &str| leaves.iter().any(|(c, h)| *c == component && stopped.contains(h));
-        let then = |c: &str, h: &HostName| {
+        let up_after = |c: &str, h: &HostName| {
             !stopped.contains(h)
                 && !is_in_doubt(c, h)
                 && can_take_over(seen, c, h)
                 && if touched(c) { seen.up(c, h) } else { seen.runs(c, h) }
         };
-        settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &then)
+        settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &up_after)
     };
-    let counts = |r: &Requirement| is_replicated(r) || r.rule.leaves().iter().any(|(_, host)| hosts.contains(host));
-    let lost: Vec<_> = requirements(seen.cluster).into_iter().filter(|r| counts(r) && is_lost(&r.rule)).collect();
+    let is_relevant =
+        |r: &Requirement| is_replicated(r) || r.rule.leaves().iter().any(|(_, host)| hosts.contains(host));
+    let lost: Vec<_> = requirements(seen.cluster).into_iter().filter(|r| is_relevant(r) && is_lost(&r.rule)).collect();
     if lost.is_empty() {
         return Ok(());
     }
@@ -144,6 +145,6 @@ fn is_replicated(requirement: &Requirement) -> bool {
 /// An asynchronous replica cannot take over while the synchronous one does not work.
 fn can_take_over(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
     let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
-    let mut ways = reports.filter_map(|r| r.readings.get(TAKEOVER_REQUIRES));
-    ways.all(|hosts| hosts.split(',').any(|other| seen.up(component, &other.into())))
+    let mut prerequisites = reports.filter_map(|r| r.readings.get(TAKEOVER_REQUIRES));
+    prerequisites.all(|hosts| hosts.split(',').any(|other| seen.up(component, &other.into())))
 }

@@ -1,4 +1,4 @@
-//! Capabilities while database failover is paused: they need the present writer, but no agents.
+//! Capabilities while database failover is paused: they need the current writer, but no agents.
 
 use std::collections::BTreeMap;
 

@@ -23,13 +23,13 @@ pub fn pending_changes(applied: u64, state_hosts: &[HostName], hosts: &BTreeMap<
         return notes;
     }
     // Earlier versions recorded no progress, so without any record no host is known to be behind.
-    let noted = hosts.values().any(|p| p.generation.is_some() || p.begun.is_some());
+    let has_records = hosts.values().any(|p| p.generation.is_some() || p.begun.is_some());
     // A host on which the latest run has started is reported through that run's pending steps.
     let older = |p: &Progress| {
         p.generation.is_none_or(|g| g < applied) && p.begun.as_ref().is_none_or(|begun| begun.generation < applied)
     };
     let mut behind: BTreeMap<Option<u64>, Vec<&str>> = BTreeMap::new();
-    for (host, progress) in hosts.iter().filter(|(_, p)| noted && older(p)) {
+    for (host, progress) in hosts.iter().filter(|(_, p)| has_records && older(p)) {
         behind.entry(progress.generation).or_default().push(host.as_str());
     }
     notes.extend(behind.into_iter().map(|(generation, hosts)| {
@@ -41,7 +41,8 @@ pub fn pending_changes(applied: u64, state_hosts: &[HostName], hosts: &BTreeMap<
     notes
 }
 
-/// The command that finishes these moves, if `apply` is refused until then. An unreachable or blank host does not block it.
+/// The command that finishes these moves, if `apply` is refused until then. An unreachable or blank host does not block
+/// it.
 pub fn instead_of_apply(moves: &[HostMove], hosts: &BTreeMap<HostName, Progress>) -> Option<&'static str> {
     let mut reached = moves.iter().filter_map(|moved| hosts.get(&HostName::from(moved.name.as_str())));
     reached.any(|p| p.generation.is_some() || p.begun.is_some()).then_some("quorate node readdress")
@@ -51,14 +52,14 @@ pub fn instead_of_apply(moves: &[HostMove], hosts: &BTreeMap<HostName, Progress>
 fn unfinished_run(run: &StartedRun, state_hosts: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Option<Note> {
     // A host that lost its helper keeps the lock of a dead run for a while.
     let has_lock = |host: &&HostName| {
-        let begun = hosts.get(*host).and_then(|p| p.begun.as_ref());
-        begun.is_some_and(|b| b.run == run.run && b.under_way)
+        let started = hosts.get(*host).and_then(|p| p.begun.as_ref());
+        started.is_some_and(|b| b.run == run.run && b.under_way)
     };
     if state_hosts.iter().filter(has_lock).count() * 2 > state_hosts.len() {
         return Some(Note::new(UNDER_WAY).with("holder", &run.holder).with("at_ms", run.at_ms));
     }
-    let of_host = |p: &Progress| p.begun.as_ref().filter(|b| b.run == run.run).map(|b| b.steps.clone());
-    let steps: Vec<String> = hosts.values().filter_map(of_host).flatten().collect();
+    let pending_steps = |p: &Progress| p.begun.as_ref().filter(|b| b.run == run.run).map(|b| b.steps.clone());
+    let steps: Vec<String> = hosts.values().filter_map(pending_steps).flatten().collect();
     let more = steps.len().saturating_sub(LISTED_STEPS_LIMIT);
     (!steps.is_empty()).then(|| {
         Note::new("run-not-ended")
@@ -73,24 +74,24 @@ fn unfinished_run(run: &StartedRun, state_hosts: &[HostName], hosts: &BTreeMap<H
 impl Health {
     /// Adds the pending changes. A cluster that differs from its file is degraded even if everything works.
     #[must_use]
-    pub fn with_pending_changes(mut self, owed: Vec<Note>) -> Self {
-        // A run in progress will apply them.
-        let lacks = owed.iter().any(|n| n.code != UNDER_WAY);
-        if lacks {
+    pub fn with_pending_changes(mut self, pending: Vec<Note>) -> Self {
+        // A run in progress will apply the changes, so it does not degrade the cluster.
+        let is_outdated = pending.iter().any(|n| n.code != UNDER_WAY);
+        if is_outdated {
             self.state = self.state.max(State::Degraded);
         }
-        self.owed = owed;
+        self.owed = pending;
         self
     }
 
     /// Makes the findings advise `command` where they would advise `apply`.
     pub fn advise(&mut self, command: &str) {
-        let of_capabilities = self.capabilities.iter_mut().flat_map(|CapabilityHealth { notes, parts, .. }| {
+        let capability_notes = self.capabilities.iter_mut().flat_map(|CapabilityHealth { notes, parts, .. }| {
             parts.iter_mut().flat_map(|part| &mut part.notes).chain(notes)
         });
-        let of_components = self.components.iter_mut().flat_map(|c| &mut c.notes).map(|(_, note)| note);
-        let of_hosts = self.hosts.iter_mut().flat_map(|host| &mut host.notes);
-        for note in of_capabilities.chain(of_components).chain(of_hosts).chain(&mut self.remarks) {
+        let component_notes = self.components.iter_mut().flat_map(|c| &mut c.notes).map(|(_, note)| note);
+        let host_notes = self.hosts.iter_mut().flat_map(|host| &mut host.notes);
+        for note in capability_notes.chain(component_notes).chain(host_notes).chain(&mut self.remarks) {
             note.args.insert(INSTEAD_OF_APPLY.to_owned(), command.to_owned());
         }
     }
@@ -105,13 +106,17 @@ impl Health {
     }
 }
 
-fn serve_as_before(now: &mut [CapabilityHealth], before: &[CapabilityHealth]) {
-    for lost in now.iter_mut().filter(|c| c.state == State::Lost) {
-        let Some(was) = before.iter().find(|c| c.capability == lost.capability && c.service == lost.service) else {
+fn serve_as_before(current: &mut [CapabilityHealth], before: &[CapabilityHealth]) {
+    for lost in current.iter_mut().filter(|c| c.state == State::Lost) {
+        let Some(previous) = before.iter().find(|c| c.capability == lost.capability && c.service == lost.service)
+        else {
             continue;
         };
-        serve_as_before(&mut lost.parts, if was.parts.is_empty() { std::slice::from_ref(was) } else { &was.parts });
-        if was.state != State::Lost {
+        serve_as_before(
+            &mut lost.parts,
+            if previous.parts.is_empty() { std::slice::from_ref(previous) } else { &previous.parts },
+        );
+        if previous.state != State::Lost {
             (lost.state, lost.margin, lost.notes) = (State::Degraded, Some(0), vec![Note::new("serves-as-before")]);
         }
     }
@@ -122,7 +127,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_capability_that_works_by_the_previous_file_is_degraded() {
+    fn a_capability_that_works_with_the_previous_config_is_degraded_not_lost() {
         let database = |state| CapabilityHealth {
             capability: model::Capability::Database,
             service: None,
@@ -180,12 +185,12 @@ mod tests {
 
     #[test]
     fn an_interrupted_run_reports_its_pending_steps() {
-        let cut_off =
+        let interrupted =
             [("a", Some(2), begun("r", 3, &["vip/a/run"])), ("b", Some(2), begun("r", 3, &[])), ("c", Some(2), None)];
-        assert_eq!(pending_lines(&cut_off), ["run-not-ended vip/a/run", "host-older c"]);
+        assert_eq!(pending_lines(&interrupted), ["run-not-ended vip/a/run", "host-older c"]);
         let locked = |steps: &[&str]| begun("r", 3, steps).map(|b| StartedRun { under_way: true, ..b });
-        let at_work = [("a", Some(2), locked(&["x"])), ("b", Some(2), locked(&[])), ("untouched", Some(2), None)];
-        assert_eq!(pending_lines(&at_work), ["run-under-way "]);
+        let in_progress = [("a", Some(2), locked(&["x"])), ("b", Some(2), locked(&[])), ("untouched", Some(2), None)];
+        assert_eq!(pending_lines(&in_progress), ["run-under-way "]);
         let dead = [("a", Some(2), locked(&["x"])), ("b", Some(2), begun("r", 3, &["y"]))];
         assert_eq!(pending_lines(&dead), ["run-not-ended x, y"], "one host has not noticed yet");
         // All steps finished, but the run could not record its completion.

@@ -1,4 +1,4 @@
-//! Corrects the health, which the cluster file implies, by the placement of the platform's pods.
+//! Adjusts the health that the cluster file implies to the actual placement of the platform's pods.
 
 use components::Capability;
 use components::placement::Placement;
@@ -6,7 +6,7 @@ use components::placement::Placement;
 use crate::health::{CapabilityHealth, Health, State};
 
 impl Health {
-    /// Lowers the margins that the pods do not have. Only a lost quorum changes the state: a single replica is a
+    /// Lowers each margin to that of the pods. Only a lost quorum changes the state: a single replica is a
     /// property of the installation, and would degrade the cluster permanently.
     #[must_use]
     pub fn with_placement(mut self, placement: Option<Placement>) -> Self {
@@ -25,7 +25,8 @@ fn limit(health: &mut CapabilityHealth, placement: &Placement) {
     if let (Some(margin), Some(full_margin)) = (&mut health.margin, &mut health.full_margin) {
         health.notes.extend(placement.limit(health.capability, margin, full_margin));
     }
-    // Services default to `control`, so those parts of it are not the platform's.
-    let is_platforms = |part: &&mut CapabilityHealth| part.service.is_none() || part.capability != Capability::Control;
-    health.parts.iter_mut().filter(is_platforms).for_each(|part| limit(part, placement));
+    // Services default to `control`, so its service parts do not belong to the platform.
+    let is_platform_part =
+        |part: &&mut CapabilityHealth| part.service.is_none() || part.capability != Capability::Control;
+    health.parts.iter_mut().filter(is_platform_part).for_each(|part| limit(part, placement));
 }

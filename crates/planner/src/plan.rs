@@ -1,4 +1,4 @@
-//! The plan: what will be done, on which host, in which order, and why. It is immutable, and its execution makes no
+//! The plan: the steps to run on each host, their order and their reasons. It is immutable, and its execution makes no
 //! further decisions.
 
 use std::collections::BTreeMap;
@@ -30,7 +30,7 @@ pub struct Plan {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Step {
-    /// Such as `etcd/node1/run`.
+    /// The step ID, such as `etcd/node1/run`.
     pub id: String,
     /// The component's number, for `-j`.
     pub number: usize,
@@ -39,7 +39,7 @@ pub struct Step {
     pub stage: Stage,
     /// The resources sent to the host: only those that differ, in order.
     pub resources: Vec<Resource>,
-    /// What changes, for the operator.
+    /// The changes to show to the operator.
     pub changes: Vec<PlannedChange>,
     /// The IDs of the steps that must finish first.
     pub needs: Vec<String>,
@@ -103,7 +103,6 @@ pub enum ChangeKind {
 }
 
 impl Step {
-    /// Whether a certificate is issued for it.
     pub fn issues_certificate(&self) -> bool {
         self.resources.iter().any(|resource| matches!(resource, Resource::Certificate(_)))
     }
@@ -111,13 +110,15 @@ impl Step {
     /// The components that the step disrupts on its host, starting with its own.
     pub fn disturbed(&self, cluster: &Cluster) -> Vec<&str> {
         let own = components::by_id(&self.component);
-        let along = self.resources.iter().filter_map(|act| own?.disruption().also_disrupts(cluster, &self.host, act));
+        let others =
+            self.resources.iter().filter_map(|resource| own?.disruption().also_disrupts(cluster, &self.host, resource));
         let mut all = vec![self.component.as_str()];
-        along.for_each(|component| all.push(component));
+        others.for_each(|component| all.push(component));
         all
     }
 
-    /// Like [`Self::disturbed`], with only the services that restart: one step covers all services of a host.
+    /// Like [`Self::disrupted_components`], with only the services that restart: one step covers all services of a
+    /// host.
     pub fn disturbed_parts(&self, cluster: &Cluster) -> Vec<String> {
         let restarts =
             |unit: String| self.changes.iter().any(|c| c.key == format!("unit:{unit}") && c.kind != ChangeKind::Reload);
@@ -175,7 +176,6 @@ impl Plan {
         self.steps.iter().find(|s| s.id == id)
     }
 
-    /// Number of steps that touch each host.
     pub fn hosts(&self) -> BTreeMap<&HostName, usize> {
         let mut hosts = BTreeMap::new();
         for step in &self.steps {

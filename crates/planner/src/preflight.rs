@@ -39,7 +39,7 @@ use wire::{FactQuery, Facts, Note};
 
 use crate::select::Selection;
 
-/// One thing that the operator should know before applying.
+/// A problem or a remark that the operator should see before applying.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Finding {
@@ -114,8 +114,8 @@ pub fn preflight(
         vips::addresses(&mut check);
         vips::vrids(&mut check);
     });
-    let place = |f: &Finding| f.host.as_ref().map(|name| cluster.hosts.iter().position(|h| h.name == *name));
-    check.findings.sort_by_cached_key(|f| (f.severity, place(f)));
+    let host_position = |f: &Finding| f.host.as_ref().map(|name| cluster.hosts.iter().position(|h| h.name == *name));
+    check.findings.sort_by_cached_key(|f| (f.severity, host_position(f)));
     check.findings
 }
 
@@ -134,8 +134,9 @@ fn check_components(check: &mut Check<'_>) {
         check.add_for_cluster(severity, note);
     }
     for (host, facts) in check.hosts() {
-        let at = components::HostFacts { cluster, host, facts };
-        for found in components::on(cluster, host).flat_map(|component| component.preflight().host_findings(at)) {
+        let host_facts = components::HostFacts { cluster, host, facts };
+        for found in components::on(cluster, host).flat_map(|component| component.preflight().host_findings(host_facts))
+        {
             if found.of_cluster {
                 check.add_once(found.severity, found.note);
             } else {
@@ -147,17 +148,17 @@ fn check_components(check: &mut Check<'_>) {
 
 /// The hosts of the last applied file whose address no host of this file has.
 pub fn removed_hosts(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Host> {
-    let stays = |host: &Host| cluster.hosts.iter().any(|h| h.address == host.address);
+    let is_kept = |host: &Host| cluster.hosts.iter().any(|h| h.address == host.address);
     let hosts = applied(facts.values()).map(|applied| applied.hosts).unwrap_or_default();
-    hosts.into_iter().filter(|host| !stays(host)).collect()
+    hosts.into_iter().filter(|host| !is_kept(host)).collect()
 }
 
 /// The hosts that are to join a running cluster, and on which nothing has been deployed yet.
 pub fn undeployed_hosts(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<HostName> {
     let Some(applied) = applied(facts.values()) else { return vec![] };
     let known = |host: &Host| applied.hosts.iter().any(|h| h.name == host.name || h.address == host.address);
-    let bare = |host: &&Host| facts.get(&host.name).is_some_and(|f| f.cluster.is_none());
-    cluster.hosts.iter().filter(|h| !known(h)).filter(bare).map(|h| h.name.clone()).collect()
+    let is_blank = |host: &&Host| facts.get(&host.name).is_some_and(|f| f.cluster.is_none());
+    cluster.hosts.iter().filter(|h| !known(h)).filter(is_blank).map(|h| h.name.clone()).collect()
 }
 
 /// The reasons why the selected part of this file cannot be applied. If there are any, no step runs.
@@ -176,15 +177,15 @@ pub fn refusals(
 pub fn conflict_queries(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<FactQuery>> {
     let recent_clusters = recent_clusters(facts);
     let Some(applied) = recent_clusters.first() else { return BTreeMap::new() };
-    let addresses = !vips::new_addresses(cluster, &recent_clusters).is_empty();
-    let of = |host: &Host| {
+    let has_new_vips = !vips::new_addresses(cluster, &recent_clusters).is_empty();
+    let host_queries = |host: &Host| {
         let mut queries = vips::queries(cluster, host);
-        queries.retain(|query| addresses && matches!(query, FactQuery::Answers(_)));
+        queries.retain(|query| has_new_vips && matches!(query, FactQuery::Answers(_)));
         queries
             .extend((!ports::new_ports(cluster, host, applied).is_empty()).then(|| ports::query(cluster, host).into()));
         (!queries.is_empty()).then(|| (host.name.clone(), queries))
     };
-    components::memoized(cluster, || cluster.hosts.iter().filter_map(of).collect())
+    components::memoized(cluster, || cluster.hosts.iter().filter_map(host_queries).collect())
 }
 
 /// The clusters of the last applied file and of the one before it, newest first.
@@ -206,9 +207,9 @@ const EXTERNAL_DENIED: &str = "preflight-external-denied";
 
 /// Why an external database cannot be used as configured. A run is then refused before it changes anything.
 ///
-/// If the cluster is already deployed with this file (`is_deployed`), only a wrong password counts, because the run would
-/// copy it to the hosts. A server that is down, or that its administrator changed, shows in `status` and must not block
-/// a repair of the cluster.
+/// If the cluster is already deployed with this file (`is_deployed`), only a wrong password counts, because the run
+/// would copy it to the hosts. A server that is down, or that its administrator changed, shows in `status` and must not
+/// block a repair of the cluster.
 pub fn external_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, is_deployed: bool) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     external::check(&mut check);

@@ -23,41 +23,44 @@ pub(crate) fn findings(
     foundation: &BTreeSet<Capability>,
     relevant: &dyn Fn(&Service) -> bool,
 ) -> Vec<Finding> {
-    let mut all = published(seen.cluster);
-    let mut endpoints: Vec<&Endpoint> = all.iter().map(|p| p.endpoint).collect();
+    let mut published_ports = published(seen.cluster);
+    let mut endpoints: Vec<&Endpoint> = published_ports.iter().map(|p| p.endpoint).collect();
     endpoints.dedup();
     let expected = |e: &Endpoint, port| e.ports_by == Owner::Quorate || seen.is_installed(&listener(e, port));
-    let awaited = |e: &Endpoint| !e.ports.iter().any(|port| expected(e, *port));
-    all.retain(|p| expected(p.endpoint, p.address.port));
-    endpoints.retain(|e| foundation.contains(&capability_of(e)) && !(e.address_by == Owner::Platform && awaited(e)));
-    let found = endpoints
-        .into_iter()
-        .flat_map(|e| with_former_address(seen, from_operator, e, endpoint_findings(seen, from_operator, e, &all)));
+    let is_not_installed = |e: &Endpoint| !e.ports.iter().any(|port| expected(e, *port));
+    published_ports.retain(|p| expected(p.endpoint, p.address.port));
+    endpoints.retain(|e| {
+        foundation.contains(&capability_of(e)) && !(e.address_by == Owner::Platform && is_not_installed(e))
+    });
+    let found = endpoints.into_iter().flat_map(|e| {
+        with_former_address(seen, from_operator, e, endpoint_findings(seen, from_operator, e, &published_ports))
+    });
     let services = seen.cluster.services.iter().filter(|service| relevant(service));
     let found = found.chain(services.flat_map(|s| [route_finding(seen, s), singleton_finding(seen, s)]).flatten());
     let found = found.chain(foundation.contains(&Capability::Storage).then(|| mount_finding(seen)).flatten());
     let found =
         found.chain(foundation.contains(&Capability::Artifacts).then(|| bootstrap_source_finding(seen)).flatten());
     let found = found.chain(foundation.contains(&Capability::Platform).then(|| login_finding(seen)).flatten());
-    let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
+    let remarks = seen.cluster.left_to_platform().filter(|e| is_not_installed(e) && !seen.reports.is_empty());
     found.chain(remarks.map(|e| Finding::Remark(Note::new(code::PLATFORM_AWAITED).with("endpoint", &e.name)))).collect()
 }
 
 /// Shared storage is lost if no host can write to it, even if its bricks are healthy.
 fn mount_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     let mounts = components::hosts_of(seen.cluster, MOUNT);
-    let none = !mounts.is_empty() && !mounts.iter().any(|host| seen.runs(MOUNT, &host.name));
-    none.then(|| Finding::Lost(Note::new("mounts-all-fail")))
+    let all_fail = !mounts.is_empty() && !mounts.iter().any(|host| seen.runs(MOUNT, &host.name));
+    all_fail.then(|| Finding::Lost(Note::new("mounts-all-fail")))
 }
 
 /// The bootstrap pair is lost if no host reaches it by name. A probe that hangs on a dead resolver may still succeed.
 fn bootstrap_source_finding(seen: ClusterReports<'_>) -> Option<Finding> {
-    let mut tried = seen.reports.values().flatten().filter(|r| r.component == components::registry::SOURCES).peekable();
+    let mut results =
+        seen.reports.values().flatten().filter(|r| r.component == components::registry::SOURCES).peekable();
     let fails = |r: &ProbeReport| !r.ok && r.note.as_ref().is_some_and(|note| note.code != code::PROBE_HANGS);
-    (tried.peek().is_some() && tried.all(fails)).then(|| Finding::Lost(Note::new("bootstrap-nowhere")))
+    (results.peek().is_some() && results.all(fails)).then(|| Finding::Lost(Note::new("bootstrap-nowhere")))
 }
 
-/// Each host's login reaches its own node's pods, and users reach those of the host with the endpoint's address.
+/// Each host's login probe reaches the pods on that host. Users reach those on the holder of the endpoint's address.
 fn login_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     let note_of = |host: &HostName| {
         seen.reports.get(host)?.iter().filter(|report| report.component == RELEASE).find_map(|it| it.note.as_ref())
@@ -72,9 +75,9 @@ fn login_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     if !holders.is_empty() && holders.iter().all(|holder| fails(&holder.as_str().into())) {
         return Some(Finding::Lost(Note::new("platform-logins-holder").with("hosts", holders.join(", "))));
     }
-    // A probe that passes with a note has no recent successful login to show, or lacks a replica.
-    let is_unsteady = |host: &HostName| fails(host) || (seen.runs(RELEASE, host) && note_of(host).is_some());
-    seen.reports.keys().any(is_unsteady).then(|| Finding::Degraded(Note::new("platform-logins-unsteady")))
+    // `ok` with a note means that no login succeeded recently, or that a replica is missing.
+    let is_unstable = |host: &HostName| fails(host) || (seen.runs(RELEASE, host) && note_of(host).is_some());
+    seen.reports.keys().any(is_unstable).then(|| Finding::Degraded(Note::new("platform-logins-unsteady")))
 }
 
 /// A singleton is lost without an active instance. A standby can take over from a lost host only if fencing works.
@@ -94,19 +97,20 @@ fn singleton_finding(seen: ClusterReports<'_>, service: &Service) -> Option<Find
 
 /// A service with working servers is lost if the gateways that clients use reach none of them.
 fn route_finding(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
-    let cut_off = |(route, lacking): (&model::Route, Vec<&HostName>)| {
+    let cut_off = |(route, failing): (&model::Route, Vec<&HostName>)| {
         let endpoint = seen.cluster.endpoint(&route.endpoint)?;
-        let spread =
+        let uses_all_gateways =
             endpoint.lvs.is_some() || !matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. });
-        let gateways: Vec<String> = match spread {
+        let gateways: Vec<String> = match uses_all_gateways {
             true => gateways_of(seen.cluster, endpoint)
                 .filter(|h| seen.reports.contains_key(h))
                 .map(HostName::to_string)
                 .collect(),
             false => holders(seen, endpoint),
         };
-        let all = !gateways.is_empty() && gateways.iter().all(|gateway| lacking.iter().any(|h| h.as_str() == gateway));
-        all.then_some(gateways)
+        let all_fail =
+            !gateways.is_empty() && gateways.iter().all(|gateway| failing.iter().any(|h| h.as_str() == gateway));
+        all_fail.then_some(gateways)
     };
     let routes: Vec<_> = routes_cut_off(service, seen.reports).into_iter().map(cut_off).collect();
     let gateways = routes.iter().flatten().next()?.join(", ");
@@ -122,13 +126,13 @@ fn with_former_address(
     found: Vec<Finding>,
 ) -> Vec<Finding> {
     let lost = |found: &[Finding]| found.iter().any(|f| matches!(f, Finding::Lost(_)));
-    let Some(between) = seen.moving.filter(|_| lost(&found)) else { return found };
-    let all = published(between);
+    let Some(overlap) = seen.moving.filter(|_| lost(&found)) else { return found };
+    let all = published(overlap);
     let former = |p: &&Published<'_>| p.endpoint.former && p.endpoint.name == endpoint.name;
     match all.iter().find(former) {
-        Some(place) if !lost(&endpoint_findings(seen, from_operator, place.endpoint, &all)) => {
+        Some(published_port) if !lost(&endpoint_findings(seen, from_operator, published_port.endpoint, &all)) => {
             let note = Note::new("endpoint-at-former").with("endpoint", &endpoint.name);
-            vec![Finding::Degraded(note.with("address", &place.address.host))]
+            vec![Finding::Degraded(note.with("address", &published_port.address.host))]
         }
         _ => found,
     }
@@ -150,13 +154,13 @@ fn endpoint_findings(
         let EndpointKind::Vip(vip) = &endpoint.kind else { return vec![] };
         let unreachable_candidates: Vec<_> =
             vip.candidates.iter().filter(|c| !seen.reports.contains_key(c)).map(HostName::as_str).collect();
-        let answers = |place: &Published<'_>| {
+        let is_reachable = |published_port: &Published<'_>| {
             let all_reports = seen.reports.values().map(Vec::as_slice).chain([from_operator]);
-            all_reports.flatten().any(|report| report.name == place.probe.name && report.ok)
+            all_reports.flatten().any(|report| report.name == published_port.probe.name && report.ok)
         };
         let mut ports = all.iter().filter(|p| p.endpoint.tag() == endpoint.tag()).peekable();
         // The holder is a host that the operator cannot reach.
-        if !unreachable_candidates.is_empty() && ports.peek().is_some() && ports.all(answers) {
+        if !unreachable_candidates.is_empty() && ports.peek().is_some() && ports.all(is_reachable) {
             return vec![Finding::Degraded(
                 note("vip-holder-unasked").with("hosts", unreachable_candidates.join(", ")),
             )];
@@ -169,36 +173,37 @@ fn endpoint_findings(
     }
     // Ports in the same state are reported together.
     let mut ports: BTreeMap<PortState, Vec<String>> = BTreeMap::new();
-    for place in all.iter().filter(|p| p.endpoint.tag() == endpoint.tag()) {
-        let state =
-            match port_state(seen, from_operator, place, &holders) {
-                PortState::NotFromOperator => missing_firewall_rules(seen, place, &holders)
-                    .map_or(PortState::NotFromOperator, PortState::HostsOnly),
-                PortState::Unreached(by) => non_firewall_cause(seen, place, &holders, &by)
-                    .map_or(PortState::Unreached(by), PortState::LostBecause),
-                PortState::Missed(by) => non_firewall_cause(seen, place, &holders, &by)
-                    .map_or(PortState::Missed(by), PortState::MissedBecause),
-                PortState::Blocked if may_be_cut_off(seen, place, &holders) => {
-                    PortState::LostBecause((LINK_IN_DOUBT, String::new()))
-                }
-                state => state,
-            };
-        ports.entry(state).or_default().push(place.address.port.to_string());
+    for published_port in all.iter().filter(|p| p.endpoint.tag() == endpoint.tag()) {
+        let state = match port_state(seen, from_operator, published_port, &holders) {
+            PortState::NotFromOperator => missing_firewall_rules(seen, published_port, &holders)
+                .map_or(PortState::NotFromOperator, PortState::HostsOnly),
+            PortState::Unreached(hosts) => non_firewall_cause(seen, published_port, &holders, &hosts)
+                .map_or(PortState::Unreached(hosts), PortState::LostBecause),
+            PortState::Missed(hosts) => non_firewall_cause(seen, published_port, &holders, &hosts)
+                .map_or(PortState::Missed(hosts), PortState::MissedBecause),
+            PortState::Blocked if may_be_cut_off(seen, published_port, &holders) => {
+                PortState::LostBecause((LINK_IN_DOUBT, String::new()))
+            }
+            state => state,
+        };
+        ports.entry(state).or_default().push(published_port.address.port.to_string());
     }
     findings.extend(standby_findings(seen, from_operator, endpoint, all, &holders));
     let holder = holders.join(", ");
     findings.extend(ports.into_iter().filter_map(|(state, ports)| {
-        let at = |code: &str| note(code).with("holder", &holder).with("ports", ports.join(", "));
+        let port_note = |code: &str| note(code).with("holder", &holder).with("ports", ports.join(", "));
         Some(match state {
             PortState::Reachable => return None,
             PortState::Unresponsive => Finding::Lost(note("endpoint-silent").with("holder", &holder)),
-            PortState::Blocked => Finding::Lost(at("endpoint-shut")),
-            PortState::Unreached(by) => Finding::Lost(at("endpoint-unreached").with("hosts", by.join(", "))),
-            PortState::Missed(by) => Finding::Degraded(at("endpoint-missed").with("hosts", by.join(", "))),
-            PortState::LostBecause((code, by)) => Finding::Lost(at(code).with("hosts", by)),
-            PortState::MissedBecause((code, by)) => Finding::Degraded(at(code).with("hosts", by)),
-            PortState::HostsOnly(lines) => Finding::Lost(at("endpoint-hosts-only").with("lines", lines)),
-            PortState::NotFromOperator => Finding::Remark(at("endpoint-not-from-here")),
+            PortState::Blocked => Finding::Lost(port_note("endpoint-shut")),
+            PortState::Unreached(hosts) => {
+                Finding::Lost(port_note("endpoint-unreached").with("hosts", hosts.join(", ")))
+            }
+            PortState::Missed(hosts) => Finding::Degraded(port_note("endpoint-missed").with("hosts", hosts.join(", "))),
+            PortState::LostBecause((code, hosts)) => Finding::Lost(port_note(code).with("hosts", hosts)),
+            PortState::MissedBecause((code, hosts)) => Finding::Degraded(port_note(code).with("hosts", hosts)),
+            PortState::HostsOnly(lines) => Finding::Lost(port_note("endpoint-hosts-only").with("lines", lines)),
+            PortState::NotFromOperator => Finding::Remark(port_note("endpoint-not-from-here")),
         })
     }));
     findings
@@ -213,13 +218,14 @@ fn standby_findings(
     holders: &[String],
 ) -> Vec<Finding> {
     let EndpointKind::Vip(vip) = &endpoint.kind else { return vec![] };
-    let places = || all.iter().filter(|p| p.endpoint.tag() == endpoint.tag());
-    // If the operator's machine passes such rules, it is one of the hosts, and the clients may be too.
-    let within = |place: &Published<'_>| {
-        missing_firewall_rules(seen, place, holders).is_some()
-            && from_operator.iter().any(|r| r.name == place.probe.name && r.ok)
+    let ports = || all.iter().filter(|p| p.endpoint.tag() == endpoint.tag());
+    // If the operator's machine passes a firewall that admits only cluster hosts, it is one of them. The clients may be
+    // too.
+    let admits_operator = |published_port: &Published<'_>| {
+        missing_firewall_rules(seen, published_port, holders).is_some()
+            && from_operator.iter().any(|r| r.name == published_port.probe.name && r.ok)
     };
-    if from_operator.is_empty() || places().any(within) {
+    if from_operator.is_empty() || ports().any(admits_operator) {
         return vec![];
     }
     let standbys: Vec<_> = vip
@@ -230,8 +236,9 @@ fn standby_findings(
         .filter(|h| !holders.contains(h))
         .collect();
     let blocked = |host: &String| {
-        let lines: Vec<_> =
-            places().filter_map(|place| missing_firewall_rules(seen, place, std::slice::from_ref(host))).collect();
+        let lines: Vec<_> = ports()
+            .filter_map(|published_port| missing_firewall_rules(seen, published_port, std::slice::from_ref(host)))
+            .collect();
         let note = Note::new("endpoint-standby-hosts-only").with("endpoint", &endpoint.name).with("holder", host);
         (!lines.is_empty()).then(|| Finding::Degraded(note.with("lines", lines.join("\n"))))
     };
@@ -242,13 +249,16 @@ fn standby_findings(
     findings
 }
 
-/// The firewall lines that would admit clients, if the holders admit only cluster hosts and those do not use the
-/// endpoint.
-fn missing_firewall_rules(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String]) -> Option<String> {
-    if components::used_by_hosts(seen.cluster, place.endpoint) {
+/// The firewall rules that would admit clients, if the holders admit only cluster hosts and no host uses the endpoint.
+fn missing_firewall_rules(
+    seen: ClusterReports<'_>,
+    published_port: &Published<'_>,
+    holders: &[String],
+) -> Option<String> {
+    if components::used_by_hosts(seen.cluster, published_port.endpoint) {
         return None;
     }
-    let reading = format!("{HOSTS_ONLY}{}", place.address.port);
+    let reading = format!("{HOSTS_ONLY}{}", published_port.address.port);
     let lines =
         |host: &String| seen.reports.get(&HostName::from(host.as_str()))?.iter().find_map(|r| r.readings.get(&reading));
     holders.iter().map(lines).collect::<Option<Vec<_>>>()?.first().map(|lines| (*lines).clone())
@@ -270,9 +280,9 @@ type Cause = (&'static str, String);
 const LINK_IN_DOUBT: &str = "endpoint-link";
 
 /// Whether a holder reaches no peer on the service network of this address.
-fn may_be_cut_off(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String]) -> bool {
+fn may_be_cut_off(seen: ClusterReports<'_>, published_port: &Published<'_>, holders: &[String]) -> bool {
     holders.iter().map(|holder| HostName::from(holder.as_str())).any(|host| {
-        let link = place.address.literal().and_then(|address| link_to(seen.cluster, &host, address.ip()));
+        let link = published_port.address.literal().and_then(|address| link_to(seen.cluster, &host, address.ip()));
         link.is_some_and(|link| is_unconfirmed(seen, &link, &host))
     })
 }
@@ -280,20 +290,21 @@ fn may_be_cut_off(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[St
 /// Why the `failed` hosts get no answer, if the evidence points away from a firewall.
 fn non_firewall_cause(
     seen: ClusterReports<'_>,
-    place: &Published<'_>,
+    published_port: &Published<'_>,
     holders: &[String],
     failed: &[String],
 ) -> Option<Cause> {
     let report = |host: &String, name: &str| seen.reports.get(&host.as_str().into())?.iter().find(|r| r.name == name);
     let is_impaired = |host| report(host, wire::network::PROBE).is_some_and(|r| r.note.is_some());
-    let connected =
-        |host| report(host, &place.probe.name).is_some_and(|r| r.readings.contains_key(wire::reach::CONNECTED));
+    let connected = |host| {
+        report(host, &published_port.probe.name).is_some_and(|r| r.readings.contains_key(wire::reach::CONNECTED))
+    };
     let code = if holders.iter().any(is_impaired) || failed.iter().all(is_impaired) {
         "endpoint-network"
     } else if failed.iter().all(connected) {
         "endpoint-rejects"
     } else {
-        may_be_cut_off(seen, place, holders).then_some(LINK_IN_DOUBT)?
+        may_be_cut_off(seen, published_port, holders).then_some(LINK_IN_DOUBT)?
     };
     Some((code, failed.join(", ")))
 }
@@ -310,11 +321,11 @@ enum PortState {
     Unreached(Vec<String>),
     /// These hosts get no reply, but other clients do.
     Missed(Vec<String>),
-    /// Like `Unreached`, for a known cause other than a firewall.
+    /// Like `HolderOnly`, for a known cause other than a firewall.
     LostBecause(Cause),
-    /// Like `Missed`, for such a cause.
+    /// Like `PartlyReachable`, for a known cause other than a firewall.
     MissedBecause(Cause),
-    /// The hosts get a reply, but the holder's firewall blocks all other clients. Has the lines that would open it.
+    /// The hosts get a reply, but the holder's firewall blocks all other clients. Has the rules that would admit them.
     HostsOnly(String),
     NotFromOperator,
 }
@@ -322,42 +333,42 @@ enum PortState {
 fn port_state(
     seen: ClusterReports<'_>,
     from_operator: &[ProbeReport],
-    place: &Published<'_>,
+    published_port: &Published<'_>,
     holders: &[String],
 ) -> PortState {
-    let probe = place.probe.name.as_str();
+    let probe = published_port.probe.name.as_str();
     // A host whose service link is down reaches no holder, which is reported as the fault of that link.
     let is_cut_off = |host: &HostName| {
-        let link = place.address.literal().and_then(|address| link_to(seen.cluster, host, address.ip()));
+        let link = published_port.address.literal().and_then(|address| link_to(seen.cluster, host, address.ip()));
         link.is_some_and(|link| !seen.up(&link, host)) && !holders.iter().any(|holder| holder == host.as_str())
     };
-    let answered = |reports: &[ProbeReport]| reports.iter().find(|r| r.name == probe).map(|r| r.ok);
-    let tried = seen
+    let probe_ok = |reports: &[ProbeReport]| reports.iter().find(|r| r.name == probe).map(|r| r.ok);
+    let results = seen
         .reports
         .iter()
         .filter(|(host, _)| !is_cut_off(host))
-        .filter_map(|(host, reports)| Some((host.to_string(), answered(reports)?)));
-    let (own, others): (Vec<_>, Vec<_>) = tried.partition(|(host, _)| holders.contains(host));
-    let (answered_to, missed): (Vec<_>, Vec<_>) = others.into_iter().partition(|(_, ok)| *ok);
-    let missed: Vec<String> = missed.into_iter().map(|(host, _)| host).collect();
+        .filter_map(|(host, reports)| Some((host.to_string(), probe_ok(reports)?)));
+    let (own, others): (Vec<_>, Vec<_>) = results.partition(|(host, _)| holders.contains(host));
+    let (succeeded, failed): (Vec<_>, Vec<_>) = others.into_iter().partition(|(_, ok)| *ok);
+    let failed: Vec<String> = failed.into_iter().map(|(host, _)| host).collect();
     let reports_blocked = |host: &String| {
         let mut reports = seen.reports.get(&HostName::from(host.as_str())).into_iter().flatten();
         reports.any(|r| r.list(reading::BLOCKED_PROBES).any(|name| name == probe))
     };
     let blocked = holders.iter().all(reports_blocked);
-    let (itself, from_operator) = (own.iter().any(|(_, ok)| *ok), answered(from_operator));
-    match (missed.is_empty(), answered_to.is_empty()) {
-        (true, true) if !itself && from_operator != Some(true) => PortState::Unresponsive,
+    let (holder_ok, from_operator) = (own.iter().any(|(_, ok)| *ok), probe_ok(from_operator));
+    match (failed.is_empty(), succeeded.is_empty()) {
+        (true, true) if !holder_ok && from_operator != Some(true) => PortState::Unresponsive,
         // Hosts that cannot reach each other may all hold the address.
         (true, true) if blocked && from_operator != Some(true) => PortState::Blocked,
         (false, true) if from_operator != Some(true) => {
-            if itself {
-                PortState::Unreached(missed)
+            if holder_ok {
+                PortState::Unreached(failed)
             } else {
                 PortState::Unresponsive
             }
         }
-        (false, _) => PortState::Missed(missed),
+        (false, _) => PortState::Missed(failed),
         (true, _) if from_operator == Some(false) => PortState::NotFromOperator,
         (true, _) => PortState::Reachable,
     }

@@ -1,4 +1,4 @@
-//! Whether a cluster has recovered from the reboot of a host. A cluster that was degraded before need not become healthy.
+//! Checks that a cluster has recovered from a host's reboot. A cluster that was degraded before may stay degraded.
 
 use model::HostName;
 use wire::{HEALING, Note};
@@ -10,13 +10,13 @@ use crate::pending::UNDER_WAY;
 ///
 /// Notes are compared by code, because their arguments contain times, counts and the hosts of active roles.
 pub fn after_reboot(before: &Health, now: &Health, rebooted: &HostName) -> Vec<String> {
-    let was_reached = |host: &HostName| before.hosts.iter().any(|was| was.host == *host && was.reached);
+    let was_reached = |host: &HostName| before.hosts.iter().any(|previous| previous.host == *host && previous.reached);
     let mut worse = capabilities(&before.capabilities, &now.capabilities);
     for component in &now.components {
-        let was = before.components.iter().find(|was| was.component == component.component);
+        let previous = before.components.iter().find(|previous| previous.component == component.component);
         // If the host was not probed before, no fault of its members is known to be old.
-        if !has_rejoined(was.filter(|_| was_reached(rebooted)), component, rebooted)
-            || others_are_worse(was, component, rebooted)
+        if !has_rejoined(previous.filter(|_| was_reached(rebooted)), component, rebooted)
+            || others_are_worse(previous, component, rebooted)
         {
             worse.push(component.component.clone());
         }
@@ -36,12 +36,15 @@ fn has_code<'n>(notes: impl IntoIterator<Item = &'n Note>, note: &Note) -> bool 
 fn capabilities(before: &[CapabilityHealth], now: &[CapabilityHealth]) -> Vec<String> {
     let mut worse = Vec::new();
     for it in now {
-        let was = before.iter().find(|was| was.capability == it.capability && was.service == it.service);
-        let is_worse = was.map_or(it.state != State::Healthy, |was| {
-            let has_new_note = it.notes.iter().any(|note| !has_code(&was.notes, note));
-            it.state > was.state || it.margin < was.margin || (was.state == State::Degraded && has_new_note)
+        let previous =
+            before.iter().find(|previous| previous.capability == it.capability && previous.service == it.service);
+        let is_worse = previous.map_or(it.state != State::Healthy, |previous| {
+            let has_new_note = it.notes.iter().any(|note| !has_code(&previous.notes, note));
+            it.state > previous.state
+                || it.margin < previous.margin
+                || (previous.state == State::Degraded && has_new_note)
         });
-        let parts = capabilities(was.map_or(&[], |was| was.parts.as_slice()), &it.parts);
+        let parts = capabilities(previous.map_or(&[], |previous| previous.parts.as_slice()), &it.parts);
         if is_worse && parts.is_empty() {
             worse.push(components::Subject { capability: it.capability, service: it.service.clone() }.id());
         }
@@ -55,13 +58,14 @@ fn notes_on<'c>(component: &'c ComponentHealth, host: &'c HostName) -> impl Iter
 }
 
 /// Whether the member on the rebooted host works, or has only the faults that it had before.
-fn has_rejoined(was: Option<&ComponentHealth>, now: &ComponentHealth, host: &HostName) -> bool {
-    // Both end by themselves, so the next host waits for them even if they are older than the reboot.
+fn has_rejoined(previous: Option<&ComponentHealth>, now: &ComponentHealth, host: &HostName) -> bool {
+    // Healing and maintenance are temporary, so the next reboot waits for them even if they began before this one.
     if notes_on(now, host).any(|note| [HEALING, MAINTENANCE].contains(&note.code.as_str())) {
         return false;
     }
-    let only_old_notes = notes_on(now, host).all(|note| was.is_some_and(|was| has_code(notes_on(was, host), note)));
-    match (was.is_some_and(|was| was.failed.contains(host)), now.failed.contains(host)) {
+    let only_old_notes =
+        notes_on(now, host).all(|note| previous.is_some_and(|previous| has_code(notes_on(previous, host), note)));
+    match (previous.is_some_and(|previous| previous.failed.contains(host)), now.failed.contains(host)) {
         (false, true) => false,
         (true, false) => true,
         _ => only_old_notes,
@@ -69,11 +73,12 @@ fn has_rejoined(was: Option<&ComponentHealth>, now: &ComponentHealth, host: &Hos
 }
 
 /// Warnings are counted across hosts, because some belong to an active role and move with it.
-fn others_are_worse(was: Option<&ComponentHealth>, now: &ComponentHealth, rebooted: &HostName) -> bool {
-    let (failed, notes) = was.map(|was| (was.failed.as_slice(), was.notes.as_slice())).unwrap_or_default();
-    let is_judged = |host: &HostName| host != rebooted && !failed.contains(host);
-    let warnings = || now.notes.iter().filter(|(host, _)| is_judged(host)).map(|(_, note)| &note.code);
+fn others_are_worse(previous: Option<&ComponentHealth>, now: &ComponentHealth, rebooted: &HostName) -> bool {
+    let (failed, notes) =
+        previous.map(|previous| (previous.failed.as_slice(), previous.notes.as_slice())).unwrap_or_default();
+    let is_compared = |host: &HostName| host != rebooted && !failed.contains(host);
+    let warnings = || now.notes.iter().filter(|(host, _)| is_compared(host)).map(|(_, note)| &note.code);
     let count_before = |code: &String| notes.iter().filter(|(_, note)| note.code == *code).count();
-    now.failed.iter().any(is_judged)
+    now.failed.iter().any(is_compared)
         || warnings().any(|code| warnings().filter(|other| *other == code).count() > count_before(code))
 }

@@ -23,8 +23,8 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         remarks.push(Note::new("plan-members-stay").with("hosts", members.join(", ")));
     }
     for (endpoint, vip) in before.vips() {
-        let now = after.vips().find(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
-        if let Some(to) = now.filter(|now| *now != vip.address) {
+        let current = after.vips().find(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
+        if let Some(to) = current.filter(|current| *current != vip.address) {
             let overlaps = overlap_cluster(before, after)
                 .is_some_and(|both| both.endpoints.iter().any(|e| e.former && e.name == endpoint.name));
             let overlap = if overlaps || endpoint.ports_by == Owner::Platform { "yes" } else { "no" };
@@ -34,31 +34,39 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
                 before.platform.and(after.platform).map(|_| Note::new("plan-address-known").with("from", vip.address)),
             );
         }
-        let left = after.vips().any(|(e, v)| v.address == vip.address && e.address_by == Owner::Platform);
-        if left && endpoint.address_by == Owner::Quorate {
+        let is_handed_over = after.vips().any(|(e, v)| v.address == vip.address && e.address_by == Owner::Platform);
+        if is_handed_over && endpoint.address_by == Owner::Quorate {
             remarks.push(Note::new("plan-address-left").with("vip", vip.address));
         }
     }
-    for was in before.services.iter().filter(|service| service.run.is_some()) {
-        let kept = |now: &model::Service| {
-            was.routes.iter().all(|route| now.ports.contains(&route.port)) || now.routes.is_empty()
+    for previous in before.services.iter().filter(|service| service.run.is_some()) {
+        let kept = |current: &model::Service| {
+            previous.routes.iter().all(|route| current.ports.contains(&route.port)) || current.routes.is_empty()
         };
-        let note = match after.services.iter().find(|now| now.name == was.name) {
+        let note = match after.services.iter().find(|current| current.name == previous.name) {
             None => Note::new("plan-service-removed"),
-            Some(now) if !kept(now) => Note::new("plan-service-port"),
-            Some(now) if changes_spare_port_and_version(was, now) => Note::new("plan-service-spare"),
+            Some(current) if !kept(current) => Note::new("plan-service-port"),
+            Some(current) if changes_spare_port_and_version(previous, current) => Note::new("plan-service-spare"),
             Some(_) => continue,
         };
-        remarks.push(note.with("service", &was.name));
+        remarks.push(note.with("service", &previous.name));
     }
-    for was in before.services.iter().filter(|service| service.is_singleton()) {
+    for previous in before.services.iter().filter(|service| service.is_singleton()) {
         remarks.extend(
-            after.services.iter().filter(|now| now.name == was.name).flat_map(|now| singleton_remarks(was, now)),
+            after
+                .services
+                .iter()
+                .filter(|current| current.name == previous.name)
+                .flat_map(|current| singleton_remarks(previous, current)),
         );
     }
-    for was in &before.services {
+    for previous in &before.services {
         remarks.extend(
-            after.services.iter().filter(|now| now.name == was.name).filter_map(|now| removed_routes_remark(was, now)),
+            after
+                .services
+                .iter()
+                .filter(|current| current.name == previous.name)
+                .filter_map(|current| removed_routes_remark(previous, current)),
         );
     }
     remarks.extend(components::registry::changes(before, after));
@@ -80,12 +88,12 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     );
     if !schemas.is_empty() || !accounts.is_empty() {
         let statements = schemas.iter().map(|s| format!("DROP DATABASE `{s}`;"));
-        let from = |user: &str| {
-            let named = before.database.iter().flat_map(|d| &d.accounts).find(|a| a.user == user);
-            named.map_or_else(|| vec!["%".to_owned()], |a| a.hosts.clone())
+        let hosts_of = |user: &str| {
+            let account = before.database.iter().flat_map(|d| &d.accounts).find(|a| a.user == user);
+            account.map_or_else(|| vec!["%".to_owned()], |a| a.hosts.clone())
         };
         let users =
-            accounts.iter().flat_map(|a| from(a).into_iter().map(move |host| format!("DROP USER '{a}'@'{host}';")));
+            accounts.iter().flat_map(|a| hosts_of(a).into_iter().map(move |host| format!("DROP USER '{a}'@'{host}';")));
         let statements = users.chain(statements);
         remarks.push(
             Note::new("plan-data-stay")
@@ -118,9 +126,9 @@ pub fn backups_move(before: &Cluster, after: &Cluster) -> Option<Note> {
     let ((from, path), (to, _)) =
         backup_location(before).zip(backup_location(after)).filter(|((from, _), (to, _))| from != to)?;
     // A host that has a successor is about to leave.
-    let stays = if after.host(from).is_some() && after.successor(from).is_none() { "yes" } else { "no" };
+    let old_host_stays = if after.host(from).is_some() && after.successor(from).is_none() { "yes" } else { "no" };
     let moved = Note::new("plan-backups-elsewhere").with("from", from).with("to", to);
-    Some(moved.with("path", path.display()).with("stays", stays))
+    Some(moved.with("path", path.display()).with("stays", old_host_stays))
 }
 
 /// Remarks for addresses of the file before the last one whose change is unfinished. Clients may still use them.
@@ -135,21 +143,23 @@ pub fn unfinished_move_remarks(cluster: &Cluster, facts: &BTreeMap<HostName, Fac
 /// Existing hosts that get a new stateful role. Editing the file alone cannot remove that role again.
 fn new_members<'a>(before: &Cluster, after: &'a Cluster) -> Vec<&'a str> {
     let units = |cluster, host| components::on(cluster, host).filter_map(|c| c.data_unit()).collect::<BTreeSet<_>>();
-    let gains =
-        |host: &&'a Host| before.host(&host.name).is_some_and(|was| !units(after, host).is_subset(&units(before, was)));
+    let gains = |host: &&'a Host| {
+        before.host(&host.name).is_some_and(|previous| !units(after, host).is_subset(&units(before, previous)))
+    };
     after.hosts.iter().filter(gains).map(|host| host.name.as_str()).collect()
 }
 
 /// Remarks about changes to a singleton service.
-fn singleton_remarks(was: &model::Service, now: &model::Service) -> Vec<Note> {
-    let note = |code| Note::new(code).with("service", &was.name);
-    if !now.is_singleton() {
+fn singleton_remarks(previous: &model::Service, current: &model::Service) -> Vec<Note> {
+    let note = |code| Note::new(code).with("service", &previous.name);
+    if !current.is_singleton() {
         return vec![note("plan-once-ends")];
     }
-    let left: Vec<_> = was.hosts().iter().filter(|host| !now.hosts().contains(host)).map(HostName::as_str).collect();
-    let former = was.vip.map(|vip| vip.addr()).filter(|vip| Some(*vip) != now.vip.map(|vip| vip.addr()));
-    let code = if was.is_export() { "plan-export-address" } else { "plan-once-address" };
-    let moves = (!left.is_empty()).then(|| note("plan-once-leaves").with("hosts", left.join(", ")));
+    let removed_hosts: Vec<_> =
+        previous.hosts().iter().filter(|host| !current.hosts().contains(host)).map(HostName::as_str).collect();
+    let former = previous.vip.map(|vip| vip.addr()).filter(|vip| Some(*vip) != current.vip.map(|vip| vip.addr()));
+    let code = if previous.is_export() { "plan-export-address" } else { "plan-once-address" };
+    let moves = (!removed_hosts.is_empty()).then(|| note("plan-once-leaves").with("hosts", removed_hosts.join(", ")));
     moves.into_iter().chain(former.map(|vip| note(code).with("vip", vip))).collect()
 }
 
@@ -163,10 +173,10 @@ fn backup_location(cluster: &Cluster) -> Option<(&HostName, &Path)> {
 
 /// The published ports that will close.
 fn closed_ports(before: &Cluster, after: &Cluster) -> Vec<String> {
-    let stays = |name: &str, port: &u16| after.endpoint(name).is_some_and(|e| e.ports.contains(port));
+    let stays_open = |name: &str, port: &u16| after.endpoint(name).is_some_and(|e| e.ports.contains(port));
     let ports =
         before.endpoints.iter().filter(|e| !e.pair).flat_map(|e| e.ports.iter().map(move |port| (&e.name, port)));
-    ports.filter(|(name, port)| !stays(name, port)).map(|(name, port)| format!("{name}:{port}")).collect()
+    ports.filter(|(name, port)| !stays_open(name, port)).map(|(name, port)| format!("{name}:{port}")).collect()
 }
 
 /// The schemas or accounts, as selected by `names`, that the file drops from a database that it keeps.
@@ -175,38 +185,42 @@ fn removed_names<'c>(
     after: &'c Cluster,
     names: fn(&'c model::Database) -> Vec<&'c str>,
 ) -> Vec<&'c str> {
-    let (Some(was), Some(is)) = (&before.database, &after.database) else { return vec![] };
-    let kept = names(is);
-    let mut gone = names(was);
+    let (Some(previous), Some(current)) = (&before.database, &after.database) else { return vec![] };
+    let kept = names(current);
+    let mut gone = names(previous);
     gone.retain(|name| !kept.contains(name));
     gone
 }
 
 /// Whether a service gets another spare port together with another image, environment or files.
-fn changes_spare_port_and_version(was: &model::Service, now: &model::Service) -> bool {
+fn changes_spare_port_and_version(previous: &model::Service, current: &model::Service) -> bool {
     let version = |service: &model::Service| {
         let run = service.run.clone()?;
         let image = if let model::Program::Image { reference, .. } = run.program { Some(reference) } else { None };
         Some((image, run.env, run.files))
     };
-    now.spare_port().is_some_and(|port| was.spare_port() != Some(port)) && version(was) != version(now)
+    current.spare_port().is_some_and(|port| previous.spare_port() != Some(port))
+        && version(previous) != version(current)
 }
 
-/// The names and paths that no longer lead to a service.
-fn removed_routes_remark(was: &model::Service, now: &model::Service) -> Option<Note> {
-    let leads = |old: &model::Route, name: &str| {
-        now.routes.iter().any(|new| {
-            let below = old.path.strip_prefix(&new.path).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-            let covers = |host: &String| host == name || host.strip_prefix('*').is_some_and(|end| name.ends_with(end));
-            new.endpoint == old.endpoint && below && (new.hosts.is_empty() || new.hosts.iter().any(covers))
+/// A remark about the host names and paths that are no longer routed to a service.
+fn removed_routes_remark(previous: &model::Service, current: &model::Service) -> Option<Note> {
+    let is_routed = |old: &model::Route, name: &str| {
+        current.routes.iter().any(|new| {
+            let covers_path =
+                old.path.strip_prefix(&new.path).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+            let covers =
+                |host: &String| host == name || host.strip_prefix('*').is_some_and(|suffix| name.ends_with(suffix));
+            new.endpoint == old.endpoint && covers_path && (new.hosts.is_empty() || new.hosts.iter().any(covers))
         })
     };
     let mut gone = Vec::new();
-    for old in &was.routes {
+    for old in &previous.routes {
         let names = old.hosts.iter().map(String::as_str).chain(old.hosts.is_empty().then_some("*"));
-        gone.extend(names.filter(|name| !leads(old, name)).map(|name| format!("{name}{}", old.path)));
+        gone.extend(names.filter(|name| !is_routed(old, name)).map(|name| format!("{name}{}", old.path)));
     }
-    (!gone.is_empty()).then(|| Note::new("plan-routes-end").with("service", &was.name).with("routes", gone.join(", ")))
+    (!gone.is_empty())
+        .then(|| Note::new("plan-routes-end").with("service", &previous.name).with("routes", gone.join(", ")))
 }
 
 #[cfg(test)]
@@ -250,8 +264,8 @@ mod tests {
             codes(platform_owned.clone(), changed(".101", ".111")),
             ["plan-address-moves", "plan-address-known"]
         );
-        let stays = remarks(&platform_owned, &changed("kind: cloudpods, version: 3.11.9", "kind: rainbond"));
-        assert_eq!(stays[0].args["statements"], "DROP USER 'quorate-installer'@'%';");
+        let notes = remarks(&platform_owned, &changed("kind: cloudpods, version: 3.11.9", "kind: rainbond"));
+        assert_eq!(notes[0].args["statements"], "DROP USER 'quorate-installer'@'%';");
     }
 
     #[test]
@@ -261,12 +275,12 @@ mod tests {
                 format!("  services: [{{ name: api, role: control, publish: [{{ port: 8080, {route} }}] }}]\n");
             model::parse(&(model::preset(model::Preset::ThreeNode).to_owned() + &service)).unwrap()
         };
-        let ends = |from, to| remarks(&with(from), &with(to)).first().map(|note| note.args["routes"].clone());
+        let removed = |from, to| remarks(&with(from), &with(to)).first().map(|note| note.args["routes"].clone());
         let first = "hosts: [app.example.com], path: /api";
-        assert_eq!(ends(first, "hosts: [app.example.com], path: /ap").as_deref(), Some("app.example.com/api"));
-        assert_eq!(ends("path: /api", first).as_deref(), Some("*/api"));
+        assert_eq!(removed(first, "hosts: [app.example.com], path: /ap").as_deref(), Some("app.example.com/api"));
+        assert_eq!(removed("path: /api", first).as_deref(), Some("*/api"));
         assert_eq!(
-            [ends(first, first), ends(first, "path: /"), ends(first, "hosts: ['*.example.com']")],
+            [removed(first, first), removed(first, "path: /"), removed(first, "hosts: ['*.example.com']")],
             [None, None, None]
         );
     }
@@ -302,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn the_remaining_data_of_a_removed_schema_is_announced() {
+    fn removing_a_schema_announces_that_its_data_is_kept() {
         let announced = announced("- { name: platform } ", "- { name: other } ");
         assert_eq!(announced.len(), 2);
         assert_eq!(announced[0], "plan-schemas-empty new=other old=platform");

@@ -1,4 +1,4 @@
-//! The probe results of all hosts, and what they show about single members. Health and the guards build on this.
+//! The probe results of all hosts, and the state of each member derived from them. Health and the guards use this.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ pub struct ClusterReports<'a> {
     pub reports: &'a BTreeMap<HostName, Vec<ProbeReport>>,
     /// The unreachable hosts, each with the reason.
     pub absent: &'a BTreeMap<HostName, Note>,
-    /// While virtual IPs change: the cluster with both the old and the new addresses ([`crate::vip_change::overlap_cluster`]).
+    /// While virtual IPs change: the cluster with both old and new addresses ([`crate::vip_change::overlap_cluster`]).
     pub moving: Option<&'a Cluster>,
 }
 
@@ -24,13 +24,13 @@ impl ClusterReports<'_> {
         self.runs(component, host) && !self.is_behind(component, host)
     }
 
-    /// The hosts with a faulty link, and both ends of a faulty path. Their members may pass their probes, but a quorum that
-    /// needs them is unstable.
+    /// The hosts with a faulty link, and both ends of a faulty path. Their members may pass their probes, but a quorum
+    /// that needs them is unstable.
     pub(crate) fn impaired_hosts(&self) -> BTreeSet<&str> {
         self.reports.iter().flat_map(|(host, reports)| impaired_according_to(host, reports)).collect()
     }
 
-    /// Whether the member on `host` is impaired, and the one on `stopped` is a reliable member of the same stateful group.
+    /// Whether the member on `host` is impaired, while `stopped` has a reliable member of the same stateful group.
     pub(crate) fn is_poor_substitute(&self, component: &str, host: &HostName, stopped: &HostName) -> bool {
         let is_member = || self.reports.get(stopped).into_iter().flatten().any(|report| report.component == component);
         let only_host_is_impaired = || {
@@ -77,20 +77,18 @@ impl ClusterReports<'_> {
     /// Whether other members report that this host's copy of the data lacks writes.
     fn is_behind(&self, component: &str, host: &HostName) -> bool {
         let mut own = self.reports.get(host).into_iter().flatten();
-        let mut named = self.reports.values().flatten().flat_map(|r| r.list(BEHIND));
+        let mut lagging = self.reports.values().flatten().flat_map(|r| r.list(BEHIND));
         own.any(|r| r.component == component && r.readings.contains_key(COPY))
-            && named.any(|name| name == host.as_str())
+            && lagging.any(|name| name == host.as_str())
     }
 
     /// Whether a component works on a host: the host is reachable, and all of the component's probes there passed. A
     /// component without probes, such as one from another installer, counts as working if its host is reachable.
     pub fn runs(&self, component: &str, host: &HostName) -> bool {
         self.reports.get(host).is_some_and(|reports| {
-            let mut of_component = reports.iter().filter(|r| r.component == component).peekable();
-            match of_component.peek() {
-                Some(_) => {
-                    of_component.all(|r| r.ok && !(r.readings.contains_key(AWAITED) && self.is_installed(&r.name)))
-                }
+            let mut results = reports.iter().filter(|r| r.component == component).peekable();
+            match results.peek() {
+                Some(_) => results.all(|r| r.ok && !(r.readings.contains_key(AWAITED) && self.is_installed(&r.name))),
                 None => !self.has_probes(component, host),
             }
         })
@@ -102,10 +100,11 @@ impl ClusterReports<'_> {
     }
 
     /// Whether an external dependency works for at least one host that probes it. True if it is not probed.
-    pub(crate) fn external_works(&self, what: &str) -> bool {
-        let mut watched =
-            components::monitored_external_dependencies(self.cluster).into_iter().filter(|(event, _)| event == what);
-        watched.all(|(_, id)| {
+    pub(crate) fn external_works(&self, dependency: &str) -> bool {
+        let mut monitored = components::monitored_external_dependencies(self.cluster)
+            .into_iter()
+            .filter(|(event, _)| event == dependency);
+        monitored.all(|(_, id)| {
             let hosts = components::by_id(id).map(|c| c.hosts(self.cluster)).unwrap_or_default();
             hosts.iter().any(|h| self.up(id, &h.name))
         })
@@ -115,7 +114,7 @@ impl ClusterReports<'_> {
     fn has_probes(&self, component: &str, host: &HostName) -> bool {
         let host = self.cluster.host(host);
         match (components::by_leaf(component), host) {
-            (Some(of), Some(host)) => is_probed(of, component, self.cluster, host),
+            (Some(definition), Some(host)) => is_probed(definition, component, self.cluster, host),
             _ => true,
         }
     }

@@ -45,14 +45,14 @@ pub fn plan(
     let instances: Vec<_> = instances.iter().filter(|instance| instance.service == service.name).collect();
     let (mut targets, mut skipped) = (Vec::new(), Vec::new());
     for instance in instances.iter().copied() {
-        let is_named = selected.contains(&instance.host);
+        let is_selected = selected.contains(&instance.host);
         // A healthy standby has no server to restart.
         let is_idle = instance.role == Some(SingletonRole::Standby) && is_healthy(instance);
-        if !is_named && (is_idle || !selected.is_empty()) {
+        if !is_selected && (is_idle || !selected.is_empty()) {
             continue;
         }
-        match obstacle(instance, is_named) {
-            Some(why) if is_named => {
+        match obstacle(instance, is_selected) {
+            Some(why) if is_selected => {
                 return Err(Note::new("restart-impossible").with("host", &instance.host).with_note("why", &why));
             }
             Some(why) => skipped.push((instance.host.clone(), why)),
@@ -96,19 +96,19 @@ fn is_healthy(instance: &Instance) -> bool {
     instance.health == InstanceHealth::Healthy
 }
 
-fn obstacle(instance: &Instance, is_named: bool) -> Option<Note> {
+fn obstacle(instance: &Instance, is_selected: bool) -> Option<Note> {
     match instance.state {
         UnitState::Unknown => Some(instance.note.clone().unwrap_or_else(|| Note::new("restart-state-unknown"))),
         UnitState::NotDeployed => Some(Note::new("service-missing").with("service", &instance.service)),
         // Its operator may have stopped it on purpose.
-        _ if instance.maintenance && !is_named => {
+        _ if instance.maintenance && !is_selected => {
             Some(Note::new("restart-in-maintenance").with("host", &instance.host))
         }
         _ => None,
     }
 }
 
-/// Asks the guard about each step in advance, assuming that the earlier steps succeed.
+/// Runs the quorum guard for each step in advance, assuming that the earlier steps succeed.
 fn check_guard(
     seen: ClusterReports<'_>,
     service: &Service,

@@ -1,5 +1,5 @@
-//! Selects a part of a plan: `--only etcd`, `--only node2`, `--only etcd/node2`, `--only etcd/node2/run`, `-j 1,2`, `-j
-//! 3+`, `--except etcd/node2`.
+//! Selects a part of a plan: `--only etcd`, `--only node2`, `--only etcd/node2`, `--only etcd/node2/run`, `--except
+//! etcd/node2`, `-j 1,2`, `-j 3+`.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use wire::{Note, Resource};
 
 use crate::plan::{Plan, Stage, Step};
 
-/// Which steps are wanted.
+/// A filter for the steps of a plan.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Selection {
     /// Components, hosts, components on hosts, or step identifiers; empty means all.
@@ -19,7 +19,6 @@ pub struct Selection {
     pub numbers: Vec<(usize, usize)>,
 }
 
-/// Why a selection was not understood.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a selection of steps: write numbers as 3, ranges as 2-4 or 3+, several with commas")]
 pub struct SelectionError(pub String);
@@ -49,16 +48,16 @@ pub fn parse_numbers(text: &str) -> Result<Vec<(usize, usize)>, SelectionError> 
 /// rolling change stays sequential when a host in the middle is excluded.
 pub fn select(mut plan: Plan, selection: &Selection) -> Plan {
     let mut inherited: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    let joint = |step: &Step| step.resources.iter().any(Resource::requires_all_hosts);
-    if plan.steps.iter().any(|step| joint(step) && !wants(selection, step)) {
-        let rest = plan.steps.iter_mut().filter(|step| joint(step));
+    let needs_all_hosts = |step: &Step| step.resources.iter().any(Resource::requires_all_hosts);
+    if plan.steps.iter().any(|step| needs_all_hosts(step) && !wants(selection, step)) {
+        let rest = plan.steps.iter_mut().filter(|step| needs_all_hosts(step));
         rest.for_each(|step| step.blocked = Some(Note::new("growth-selected")));
     }
     plan.steps.retain_mut(|step| {
         let mut needs: Vec<String> = Vec::new();
         for need in std::mem::take(&mut step.needs) {
             match inherited.get(&need) {
-                Some(further) => needs.extend(further.iter().cloned()),
+                Some(transitive) => needs.extend(transitive.iter().cloned()),
                 None => needs.push(need),
             }
         }
@@ -90,11 +89,11 @@ impl Selection {
     fn wants(&self, component: &str, host: &HostName, stage: Stage) -> bool {
         let on_host = format!("{component}/{host}");
         let step = format!("{on_host}/{}", stage.id());
-        let is = |name: &String| [component, host.as_str(), &on_host, &step].contains(&name.as_str());
+        let matches = |name: &String| [component, host.as_str(), &on_host, &step].contains(&name.as_str());
         let number = components::number(component);
-        let named = self.only.is_empty() || self.only.iter().any(is);
-        let numbered = self.numbers.is_empty() || self.numbers.iter().any(|(a, b)| (*a..=*b).contains(&number));
-        named && numbered && !self.except.iter().any(is)
+        let is_included = self.only.is_empty() || self.only.iter().any(matches);
+        let is_in_range = self.numbers.is_empty() || self.numbers.iter().any(|(a, b)| (*a..=*b).contains(&number));
+        is_included && is_in_range && !self.except.iter().any(matches)
     }
 }
 
@@ -103,12 +102,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_read_as_dce_users_write_them() {
+    fn step_numbers_parse_in_dce_syntax() {
         assert_eq!(parse_numbers("1,2").unwrap(), vec![(1, 1), (2, 2)]);
         assert_eq!(parse_numbers("3+").unwrap(), vec![(3, usize::MAX)]);
         assert_eq!(parse_numbers("2-4, 7").unwrap(), vec![(2, 4), (7, 7)]);
-        for wrong in ["", "0", "x", "3++", "1,,2", "-", "4-2"] {
-            assert!(parse_numbers(wrong).is_err(), "{wrong}");
+        for invalid in ["", "0", "x", "3++", "1,,2", "-", "4-2"] {
+            assert!(parse_numbers(invalid).is_err(), "{invalid}");
         }
     }
 }

@@ -33,20 +33,20 @@ pub struct AgentEvidence<'a> {
 pub struct Verdict {
     /// Whether each capability works, and each service as `CAPABILITY/NAME`.
     pub subjects: BTreeMap<String, bool>,
-    /// The health from which the verdict started.
+    /// The health assessment that `subjects` is derived from.
     pub health: Health,
 }
 
-/// The health that `status` would report, as far as agents can tell. `absent` explains the hosts without reports.
+/// The health that `status` would report, based on the agents' reports. `absent` explains the hosts without reports.
 pub fn health(cluster: &Cluster, evidence: &AgentEvidence<'_>, absent: &BTreeMap<HostName, Note>) -> Health {
     let reports = as_status_reports(cluster, evidence);
     health_of(ClusterReports { cluster, reports: &reports, absent, moving: None }, evidence)
 }
 
-/// Decides which capabilities and services work. Those that [`health`] does not find lost work, except that:
+/// Decides which capabilities and services work. Each works unless [`health`] reports it as lost, except:
 ///
 /// - One passing etcd member proves the quorum, even if other members report failures.
-/// - The database works exactly while it has a writer that commits. Whatever needs writes is down without one.
+/// - The database works exactly while it has a writer that commits. Everything that writes depends on it.
 /// - A singleton service needs an active instance with a working mount, and not only a lease holder.
 /// - An active singleton service keeps working without etcd.
 pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
@@ -55,7 +55,7 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
     let health =
         health_of(ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None }, evidence);
 
-    // Standbys name the holder of a singleton service until its lease expires, even if it is dead.
+    // Standbys report the holder of a singleton service until its lease expires, even if it is dead.
     let is_inactive = |service: &&model::Service| {
         let role = format!("service-{}", service.name);
         // The standbys' mounts do not help the active instance.
@@ -79,20 +79,20 @@ pub fn verdict(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Verdict {
     let writable = accepts_writes(cluster, evidence, &health);
     let scopes = if writable == Some(false) { components::scopes(cluster) } else { vec![] };
     let mut subjects = BTreeMap::new();
-    for whole in &health.capabilities {
-        let id = whole.capability.id();
-        let needs_writes = |foundation: &BTreeSet<Capability>| needs_writes(whole.capability, foundation);
+    for parent in &health.capabilities {
+        let id = parent.capability.id();
+        let needs_writes = |foundation: &BTreeSet<Capability>| needs_writes(parent.capability, foundation);
         let works = match writable {
-            Some(writable) if whole.capability == Capability::Database => writable,
-            Some(false) if needs_writes(&components::foundation(cluster, whole.capability)) => false,
+            Some(writable) if parent.capability == Capability::Database => writable,
+            Some(false) if needs_writes(&components::foundation(cluster, parent.capability)) => false,
             _ => {
-                (serves(whole)
-                    || (lacks_only_coordination && !whole.parts.is_empty() && whole.parts.iter().all(serves)))
-                    && inactive.iter().all(|service| service.capability != whole.capability)
+                (serves(parent)
+                    || (lacks_only_coordination && !parent.parts.is_empty() && parent.parts.iter().all(serves)))
+                    && inactive.iter().all(|service| service.capability != parent.capability)
             }
         };
         subjects.insert(id.to_owned(), works);
-        for (service, part) in whole.parts.iter().filter_map(|part| Some((part.service.as_ref()?, part))) {
+        for (service, part) in parent.parts.iter().filter_map(|part| Some((part.service.as_ref()?, part))) {
             let blocked = scopes.iter().any(|s| s.subject.service == part.service && needs_writes(&s.foundation))
                 || inactive.iter().any(|inactive| inactive.name == *service);
             subjects.insert(format!("{id}/{service}"), serves(part) && !blocked);
@@ -106,15 +106,15 @@ fn as_status_reports(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Reports
     let complete = |host: &model::Host| {
         let mut reports = evidence.reports.get(&host.name)?.to_vec();
         for component in components::on(cluster, host) {
-            let of_agent = component.monitoring().agent_probes(cluster, host);
-            let of_status = component.monitoring().probes(cluster, host);
-            for (_, probe) in of_agent.iter().filter(|(_, probe)| alerts_for_another(probe, &of_status)) {
+            let agent_probes = component.monitoring().agent_probes(cluster, host);
+            let status_probes = component.monitoring().probes(cluster, host);
+            for (_, probe) in agent_probes.iter().filter(|(_, probe)| alerts_for_another(probe, &status_probes)) {
                 let results = reports.iter_mut().filter(|it| it.component == probe.component && it.name == probe.name);
                 results.for_each(|report| component.id().clone_into(&mut report.component));
             }
-            // An agent does not probe itself, or what only root can see. These must not count as failed.
-            let is_unprobed = |probe: &Probe| of_agent.iter().all(|(_, own)| own.component != probe.component);
-            let unprobed = of_status.into_iter().filter(is_unprobed);
+            // An agent skips probes of itself and those that need root. They must not count as failed.
+            let is_unprobed = |probe: &Probe| agent_probes.iter().all(|(_, own)| own.component != probe.component);
+            let unprobed = status_probes.into_iter().filter(is_unprobed);
             reports.extend(unprobed.filter(|probe| probe.component != "endpoint").map(assume_passed));
         }
         Some((host.name.clone(), reports))
@@ -124,16 +124,16 @@ fn as_status_reports(cluster: &Cluster, evidence: &AgentEvidence<'_>) -> Reports
 
 /// Whether the agent reports a component's probe under another component, so that it raises that component's alerts.
 /// `status` does not count it there: an API server keeps serving while its kubelet is stopped.
-fn alerts_for_another(probe: &Probe, of_status: &[Probe]) -> bool {
-    components::by_id(&probe.component).is_some() && of_status.iter().all(|own| own.component != probe.component)
+fn alerts_for_another(probe: &Probe, status_probes: &[Probe]) -> bool {
+    components::by_id(&probe.component).is_some() && status_probes.iter().all(|own| own.component != probe.component)
 }
 
 fn health_of(seen: ClusterReports<'_>, evidence: &AgentEvidence<'_>) -> Health {
     // With LVS, only some hosts can probe an endpoint. Losing them is no outage.
     let all = || seen.reports.values().flatten().chain(evidence.as_client);
     let ports = components::published(seen.cluster).into_iter().map(|port| port.probe);
-    let untried = ports.filter(|probe| all().all(|report| report.name != probe.name)).map(assume_passed);
-    let as_client: Vec<_> = evidence.as_client.iter().cloned().chain(untried).collect();
+    let unprobed = ports.filter(|probe| all().all(|report| report.name != probe.name)).map(assume_passed);
+    let as_client: Vec<_> = evidence.as_client.iter().cloned().chain(unprobed).collect();
     let mut health = health_from(seen, &as_client);
     retract_agentless_outages(&mut health, seen, &as_client, evidence);
     health
@@ -161,8 +161,8 @@ fn assume_passed(Probe { component, name, .. }: Probe) -> ProbeReport {
 
 /// `None` unless the cluster runs its own database.
 ///
-/// The rule of `database` says whether there can be a writer, which is also true throughout a failover. An outage ends
-/// only when a writer acknowledges commits and the endpoint leads to a server.
+/// The rule of `database` holds if a writer can exist, which is also true throughout a failover. An outage ends only
+/// when a writer acknowledges commits and the endpoint reaches a server.
 fn accepts_writes(cluster: &Cluster, evidence: &AgentEvidence<'_>, health: &Health) -> Option<bool> {
     let members = cluster.database_members();
     let writes =
@@ -185,7 +185,7 @@ fn accepts_writes(cluster: &Cluster, evidence: &AgentEvidence<'_>, health: &Heal
 /// A stopped agent on an online host lowers the failure tolerance, but is no evidence of an outage.
 ///
 /// A lost capability becomes degraded, with no tolerance, if it would work with the members of the agentless hosts and
-/// its observed members all pass. A member of a group passes only with a quorum, so it vouches for the others.
+/// its observed members all pass. A member of a group passes only with a quorum, which proves that others work.
 fn retract_agentless_outages(
     health: &mut Health,
     seen: ClusterReports<'_>,
@@ -207,14 +207,15 @@ fn retract_agentless_outages(
     let rules = components::capabilities(cluster);
     let scopes = if cluster.services.is_empty() { vec![] } else { components::scopes(cluster) };
     // Both assessments list the same capabilities and parts, in the same order.
-    for (whole, assumed) in health.capabilities.iter_mut().zip(&assumed.capabilities) {
-        let capability = whole.capability;
+    for (parent, assumed) in health.capabilities.iter_mut().zip(&assumed.capabilities) {
+        let capability = parent.capability;
         let foundation = components::foundation(cluster, capability);
-        let confirmed = rules.iter().any(|(of, rule)| *of == capability && is_confirmed(capability, rule, &foundation));
+        let confirmed =
+            rules.iter().any(|(other, rule)| *other == capability && is_confirmed(capability, rule, &foundation));
         if confirmed {
-            retract(whole, assumed);
+            retract(parent, assumed);
         }
-        for (part, assumed) in whole.parts.iter_mut().zip(&assumed.parts) {
+        for (part, assumed) in parent.parts.iter_mut().zip(&assumed.parts) {
             let scope =
                 scopes.iter().find(|it| it.subject.capability == capability && it.subject.service == part.service);
             if confirmed || scope.is_some_and(|it| is_confirmed(capability, &it.rule, &it.foundation)) {
@@ -225,8 +226,8 @@ fn retract_agentless_outages(
     health.state = health.capabilities.iter().map(|it| it.state).fold(State::Degraded, State::max);
 }
 
-/// Whether the standbys name an agentless host as the one that serves. Its own mount cannot be observed, so it is not
-/// trusted while its link is in doubt.
+/// Whether the standbys report an agentless host as the active one. That host's mount cannot be observed, so it does
+/// not count while its network link is suspect.
 fn has_agentless_instance(evidence: &AgentEvidence<'_>, service: &str) -> bool {
     let impaired: BTreeSet<_> =
         evidence.reports.iter().flat_map(|(host, reports)| impaired_according_to(host, reports)).collect();
@@ -243,7 +244,7 @@ fn retract(observed: &mut CapabilityHealth, assumed: &CapabilityHealth) {
     }
 }
 
-/// Probes of endpoints are never assumed to pass.
+/// Adds passing reports for the agentless hosts, except for probes of endpoints.
 fn with_assumed_members(
     seen: ClusterReports<'_>,
     agentless: &BTreeSet<HostName>,

@@ -1,6 +1,6 @@
 //! Distinguishes slow hosts from faults, so that a command waits longer only for slow hosts.
 //!
-//! On a slow host, probes time out, but each of them passes from time to time. A fault fails the same probe in every round.
+//! On a slow host, probes time out but pass occasionally. A fault fails the same probe in every round.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,9 +10,8 @@ use wire::ProbeReport;
 
 use crate::Step;
 
-/// The longest wait.
 pub const MAX_EXTENDED_WAIT: Duration = Duration::from_secs(300);
-/// How long a probe that has passed may then fail.
+/// How long a probe may keep failing after its last pass.
 const RELAPSE_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a timeout explains other failures, such as those of the election that it has caused.
 const RECOVERY_PERIOD: Duration = Duration::from_secs(20);
@@ -36,7 +35,7 @@ impl SlowHosts {
         Self { first_pass_timeout, last_pass: BTreeMap::new(), last_timeout: None }
     }
 
-    /// For a wait after these steps, which are complete only when their probes have passed.
+    /// Records the probes of these completed steps as passed.
     #[must_use]
     pub fn after(mut self, steps: &[Step]) -> Self {
         for step in steps {

@@ -19,7 +19,7 @@ const RUN_TIMEOUT_S: u64 = 180;
 /// Time to run statements in a running engine.
 const ONCE_TIMEOUT_S: u64 = 60;
 
-/// Everything that was observed.
+/// The observed state from which a plan is derived.
 #[derive(Clone, Copy)]
 pub struct Comparisons<'a> {
     pub facts: &'a BTreeMap<HostName, Facts>,
@@ -61,9 +61,9 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     steps.iter_mut().filter(|step| step.suspends()).for_each(|step| step.disturbs = false);
     order::add_dependencies(&mut steps, &memberships);
     let mut remarks = applied(seen.facts.values()).map(|before| remarks(&before, cluster)).unwrap_or_default();
-    let served: Vec<_> =
+    let move_remarks: Vec<_> =
         unfinished_move_remarks(cluster, seen.facts).into_iter().filter(|note| !remarks.contains(note)).collect();
-    remarks.extend(served);
+    remarks.extend(move_remarks);
     remarks.extend(memberships.values().flat_map(|m| m.remarks.clone()));
     remarks.extend(client_disconnect_remarks(&steps, &memberships));
     remarks.extend(steps.iter().flat_map(|step| singleton_restarts(step, &memberships)));
@@ -72,8 +72,8 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     remarks.extend(preflight::no_backups(cluster, seen.facts));
     let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.version());
     if let Some(state) = newest.filter(|state| !state.leaving.is_empty()) {
-        let stays = state.leaving.iter().any(|name| cluster.host(&name.as_str().into()).is_some());
-        let note = if stays { Note::new("plan-removal-undone") } else { Note::new(code::REMOVAL_NOT_ENDED) };
+        let is_still_listed = state.leaving.iter().any(|name| cluster.host(&name.as_str().into()).is_some());
+        let note = if is_still_listed { Note::new("plan-removal-undone") } else { Note::new(code::REMOVAL_NOT_ENDED) };
         remarks.push(note.with("hosts", state.leaving.join(",")));
     }
     Plan {
@@ -111,29 +111,30 @@ fn step(part: &Part, stage: Stage, limit_s: u64) -> Step {
 
 /// Whether a change is made together with the restart that it needs, on one host after another.
 fn is_rolling_change(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan, resource: &Resource) -> bool {
-    let of = |resource: &Resource| difference(seen, &part.host, resource).map(|observed| &observed.difference);
+    let difference_of =
+        |resource: &Resource| difference(seen, &part.host, resource).map(|observed| &observed.difference);
     let descriptor = part.component.descriptor();
     let is_listed = matches!(resource, Resource::File { path, .. } if descriptor.rolling_files.iter().any(|it| path.as_os_str() == *it));
     if !(descriptor.rolls_back || is_listed || matches!(resource, Resource::ServerSettings { .. })) {
-        return of(resource).is_some_and(|difference| resource.is_rolling(difference));
+        return difference_of(resource).is_some_and(|difference| resource.is_rolling(difference));
     }
-    let touches = resource.triggers();
+    let triggers = resource.triggers();
     // Settings that prevent a start must not be left on the other hosts until their next reboot. A server that is down
     // gets them immediately, because they may repair it.
-    let runs = |unit: &Resource| match of(unit) {
+    let is_running = |unit: &Resource| match difference_of(unit) {
         Some(Difference::None | Difference::Left(_)) => true,
         Some(Difference::Differs(changes)) => changes.iter().all(|change| change.aspect != "active"),
         _ => false,
     };
-    let touched = |unit: &&Resource| match unit {
-        Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. } => touches.iter().any(|t| t.unit == *name),
+    let is_triggered = |unit: &&Resource| match unit {
+        Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. } => triggers.iter().any(|t| t.unit == *name),
         _ => false,
     };
     matches!(membership.starts.get(&part.host), None | Some(Start::Plain))
-        && part.resources.iter().filter(touched).any(runs)
+        && part.resources.iter().filter(is_triggered).any(is_running)
 }
 
-/// The changes of everything but units.
+/// The step that changes all resources except units.
 fn configure_step(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan) -> Option<Step> {
     let mut step = step(part, Stage::Configure, CONFIGURE_TIMEOUT_S);
     let is_rolling = |r: &&Resource| is_rolling_change(part, seen, membership, r);
@@ -182,17 +183,17 @@ fn run_step(
     let mut comes_up = false;
     // New binaries and settings are installed just before their restart, so the next host gets them only after this one
     // works with them.
-    let mut newer = self::step(part, Stage::Run, RUN_TIMEOUT_S);
+    let mut rolling = self::step(part, Stage::Run, RUN_TIMEOUT_S);
     let is_rolling = |r: &&Resource| is_rolling_change(part, seen, membership, r);
-    collect(&mut newer, part.resources.iter().filter(is_rolling), &part.host, seen);
+    collect(&mut rolling, part.resources.iter().filter(is_rolling), &part.host, seen);
     for resource in part.resources.iter().filter(|r| r.is_unit()) {
         let (name, active) = match resource {
             Resource::Unit { name, active, .. } => (name, *active),
             Resource::Piloted { unit, .. } => (unit, true),
             _ => continue,
         };
-        let touched = triggered_effect(name, configure.into_iter().chain([&newer]));
-        let Some(change) = unit_change(resource, active, difference(seen, &part.host, resource), touched) else {
+        let effect = triggered_effect(name, configure.into_iter().chain([&rolling]));
+        let Some(change) = unit_change(resource, active, difference(seen, &part.host, resource), effect) else {
             continue;
         };
         comes_up |= matches!(change.kind, ChangeKind::Start | ChangeKind::Restart);
@@ -200,22 +201,22 @@ fn run_step(
         step.resources.push(resource.clone());
         step.changes.push(change);
     }
-    if newer.resources.iter().any(|r| matches!(r, Resource::Package { .. })) {
+    if rolling.resources.iter().any(|r| matches!(r, Resource::Package { .. })) {
         step.limit_s = CONFIGURE_TIMEOUT_S;
     }
-    if !newer.resources.is_empty() {
-        newer.resources.append(&mut step.resources);
-        newer.changes.append(&mut step.changes);
-        (step.resources, step.changes) = (newer.resources, newer.changes);
+    if !rolling.resources.is_empty() {
+        rolling.resources.append(&mut step.resources);
+        rolling.changes.append(&mut step.changes);
+        (step.resources, step.changes) = (rolling.resources, rolling.changes);
         step.disturbs = true;
     }
-    if let (Some(Start::Clear(acts)), false) = (start, comes_up) {
-        step.changes.extend(acts.iter().map(|act| membership_change(act, ChangeKind::Stop)));
-        step.resources.clone_from(acts);
+    if let (Some(Start::Clear(actions)), false) = (start, comes_up) {
+        step.changes.extend(actions.iter().map(|action| membership_change(action, ChangeKind::Stop)));
+        step.resources.clone_from(actions);
         return Some(step);
     }
-    let then = membership.then.get(&part.host).map(Vec::as_slice).unwrap_or_default();
-    if step.resources.is_empty() && then.is_empty() {
+    let follow_up = membership.then.get(&part.host).map(Vec::as_slice).unwrap_or_default();
+    if step.resources.is_empty() && follow_up.is_empty() {
         return None;
     }
     // This includes a restart: if the distribution's package started the engine with its own configuration, the restart
@@ -226,11 +227,11 @@ fn run_step(
             Some(Start::With { flags, .. }) => {
                 let units = std::mem::take(&mut step.resources);
                 step.resources = flags.iter().cloned().chain(units).collect();
-                // It is not in a group yet, and initial members wait for each other, so they must not be serialised.
+                // Initial members are in no group yet and wait for each other, so they must start in parallel.
                 step.disturbs = false;
             }
-            Some(Start::Clear(acts)) => {
-                step.resources.clone_from(acts);
+            Some(Start::Clear(actions)) => {
+                step.resources.clone_from(actions);
                 return Some(step);
             }
             Some(Start::Plain) | None => {}
@@ -240,22 +241,22 @@ fn run_step(
             step.limit_s = limit;
         }
     }
-    step.disturbs |= then.iter().any(Resource::is_disruptive);
-    step.resources.extend_from_slice(then);
+    step.disturbs |= follow_up.iter().any(Resource::is_disruptive);
+    step.resources.extend_from_slice(follow_up);
     if step.resources.iter().any(Resource::takes_long) {
         step.limit_s = CONFIGURE_TIMEOUT_S;
     }
-    let kind = |act: &Resource| if act.is_disruptive() { ChangeKind::Restart } else { ChangeKind::Change };
-    step.changes.extend(then.iter().map(|act| membership_change(act, kind(act))));
-    if let Some(host) = cluster.host(&part.host).filter(|_| !then.iter().any(Resource::ends_step)) {
+    let kind = |action: &Resource| if action.is_disruptive() { ChangeKind::Restart } else { ChangeKind::Change };
+    step.changes.extend(follow_up.iter().map(|action| membership_change(action, kind(action))));
+    if let Some(host) = cluster.host(&part.host).filter(|_| !follow_up.iter().any(Resource::ends_step)) {
         step.awaits = part.component.monitoring().readiness_probes(cluster, host);
     }
     Some(step)
 }
 
 /// The change for a one-time membership action, which has no state to compare.
-fn membership_change(act: &Resource, kind: ChangeKind) -> PlannedChange {
-    PlannedChange { key: act.key(), kind, changes: vec![], drift: false }
+fn membership_change(action: &Resource, kind: ChangeKind) -> PlannedChange {
+    PlannedChange { key: action.key(), kind, changes: vec![], drift: false }
 }
 
 /// The strongest effect (reload or restart) that these steps' changes have on a unit.
@@ -263,8 +264,8 @@ fn triggered_effect<'s>(unit: &str, steps: impl Iterator<Item = &'s Step>) -> Op
     steps
         .flat_map(|step| step.resources.iter().zip(&step.changes))
         .flat_map(|(resource, change)| resource.triggered_by(&change.changes))
-        .filter(|touch| touch.unit == unit)
-        .map(|touch| touch.effect)
+        .filter(|trigger| trigger.unit == unit)
+        .map(|trigger| trigger.effect)
         .max()
 }
 
@@ -273,7 +274,7 @@ fn unit_change(
     unit: &Resource,
     active: bool,
     observed: Option<&Comparison>,
-    touched: Option<UnitEffect>,
+    effect: Option<UnitEffect>,
 ) -> Option<PlannedChange> {
     let (kind, changes, drift) = match observed.map(|o| (&o.difference, o.drift)) {
         Some((Difference::Differs(changes), drift)) => (Some(unit_change_kind(changes)), changes.clone(), drift),
@@ -284,8 +285,8 @@ fn unit_change(
         Some((Difference::None | Difference::Left(_), _)) | None => (None, vec![], false),
     };
     // A unit that starts anyway reads its new files then.
-    let runs = active && matches!(kind, None | Some(ChangeKind::Enable | ChangeKind::Reload));
-    let kind = match touched.filter(|_| runs) {
+    let is_running = active && matches!(kind, None | Some(ChangeKind::Enable | ChangeKind::Reload));
+    let kind = match effect.filter(|_| is_running) {
         Some(UnitEffect::Restart) => ChangeKind::Restart,
         Some(UnitEffect::Reload) => ChangeKind::Reload,
         None => kind?,
@@ -293,13 +294,12 @@ fn unit_change(
     Some(PlannedChange { key: unit.key(), kind, changes, drift })
 }
 
-/// What the differences of a unit amount to.
 fn unit_change_kind(changes: &[wire::Change]) -> ChangeKind {
-    let of = |aspect: &str| changes.iter().find(|c| c.aspect == aspect);
-    if let Some(active) = of("active") {
+    let find = |aspect: &str| changes.iter().find(|c| c.aspect == aspect);
+    if let Some(active) = find("active") {
         return if active.after == "active" { ChangeKind::Start } else { ChangeKind::Stop };
     }
-    match of("owes").map(|c| c.before.as_str()) {
+    match find("owes").map(|c| c.before.as_str()) {
         Some("restart") => ChangeKind::Restart,
         Some(_) => ChangeKind::Reload,
         None => ChangeKind::Enable,
@@ -315,12 +315,12 @@ fn singleton_restarts(step: &Step, memberships: &BTreeMap<&str, MembershipPlan>)
 
 /// Remarks for restarts of the member that clients are connected to.
 fn client_disconnect_remarks(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
-    let serves = |step: &&Step| {
+    let restarts_active = |step: &&Step| {
         let last = memberships.get(step.component.as_str()).and_then(|m| m.last.as_ref());
         step.disturbs && step.blocked.is_none() && last == Some(&step.host)
     };
     let note = |step: &Step| Note::new("plan-connections-end").with("host", &step.host).with("step", &step.id);
-    steps.iter().filter(serves).map(note).collect()
+    steps.iter().filter(restarts_active).map(note).collect()
 }
 
 /// A remark if a component that drops client connections on a reload or restart gets one.
@@ -330,19 +330,19 @@ fn dropped_connections_remark(part: &Part, steps: &[Step]) -> Option<Note> {
     }
     let restarts =
         |step: &&Step| step.changes.iter().any(|c| matches!(c.kind, ChangeKind::Reload | ChangeKind::Restart));
-    let of = |step: &&Step| step.component == part.component.id() && step.host == part.host && !part.once;
-    let step = steps.iter().filter(of).find(restarts)?;
+    let is_of_part = |step: &&Step| step.component == part.component.id() && step.host == part.host && !part.once;
+    let step = steps.iter().filter(is_of_part).find(restarts)?;
     Some(Note::new("plan-connections-cut").with("host", &step.host).with("step", &step.id))
 }
 
 /// The differences that applications are allowed to make.
 fn tolerated_differences(seen: Comparisons<'_>) -> Vec<PlannedChange> {
-    let left = |observed: &Comparison| match &observed.difference {
+    let tolerated = |observed: &Comparison| match &observed.difference {
         Difference::Left(changes) => {
             let (key, changes) = (observed.key.clone(), changes.clone());
             Some(PlannedChange { key, kind: ChangeKind::Change, changes, drift: false })
         }
         _ => None,
     };
-    seen.observed.values().flatten().filter_map(left).collect()
+    seen.observed.values().flatten().filter_map(tolerated).collect()
 }

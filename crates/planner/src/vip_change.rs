@@ -1,5 +1,5 @@
-//! Changes a virtual IP without an outage: the new address serves before any name points to it, and the old one is
-//! released after no name points to it.
+//! Changes a virtual IP without an outage: the new address serves before any host name resolves to it, and the old one
+//! is released after no name resolves to it.
 
 use std::net::IpAddr;
 
@@ -24,17 +24,17 @@ pub fn overlap_cluster(before: &Cluster, after: &Cluster) -> Option<Cluster> {
     let mut taken: Vec<u8> = after.vips().map(|(_, vip)| vip.vrid).collect();
     let mut former = Vec::new();
     for (endpoint, vip) in before.vips() {
-        let Some(now) = after.endpoint(&endpoint.name) else { continue };
-        let moves = matches!(&now.kind, EndpointKind::Vip(new) if new.address != vip.address);
+        let Some(current) = after.endpoint(&endpoint.name) else { continue };
+        let moves = matches!(&current.kind, EndpointKind::Vip(new) if new.address != vip.address);
         // It is unknown how the platform would handle a second address.
-        let ours = [endpoint, now].iter().all(|e| e.ports_by == Owner::Quorate);
+        let owns_ports = [endpoint, current].iter().all(|e| e.ports_by == Owner::Quorate);
         // The bootstrap pair has one name and one port, so the old address could not serve clients.
         let renamed = endpoint.pair && components::registry::service(before) != components::registry::service(after);
-        let serves_both = ours && !renamed && now.through.is_none_or(BalancerKind::serves_several_addresses);
+        let serves_both = owns_ports && !renamed && current.through.is_none_or(BalancerKind::serves_several_addresses);
         if !moves
             || !serves_both
             || is_assigned(after, vip.address)
-            || !keeps_health_check((before, endpoint), (after, now))
+            || !keeps_health_check((before, endpoint), (after, current))
         {
             continue;
         }
@@ -49,7 +49,7 @@ pub fn overlap_cluster(before: &Cluster, after: &Cluster) -> Option<Cluster> {
         let (Some(vrid), false) = (free, candidates.is_empty()) else { continue };
         taken.push(vrid);
         let kind = EndpointKind::Vip(Vip { vrid, candidates, ..vip.clone() });
-        former.push(Endpoint { kind, ports: endpoint.ports.clone(), former: true, ..now.clone() });
+        former.push(Endpoint { kind, ports: endpoint.ports.clone(), former: true, ..current.clone() });
     }
     (!former.is_empty()).then(|| {
         let mut cluster = after.clone();
@@ -60,14 +60,17 @@ pub fn overlap_cluster(before: &Cluster, after: &Cluster) -> Option<Cluster> {
 
 /// Whether an agent that still has the old configuration can approve the new address. Agents may be updated only after
 /// that address answers, so the run would otherwise wait for it in vain.
-fn keeps_health_check((before, was): (&Cluster, &Endpoint), (after, now): (&Cluster, &Endpoint)) -> bool {
-    let (EndpointKind::Vip(old), EndpointKind::Vip(new)) = (&was.kind, &now.kind) else { return false };
+fn keeps_health_check((before, previous): (&Cluster, &Endpoint), (after, current): (&Cluster, &Endpoint)) -> bool {
+    let (EndpointKind::Vip(old), EndpointKind::Vip(new)) = (&previous.kind, &current.kind) else { return false };
     let has_proxy = |cluster: &Cluster| cluster.endpoints.iter().any(|e| e.proxied);
     let has_tls = |e: &Endpoint, port: &u16| e.tls.as_ref().is_some_and(|tls| tls.ports.contains(port));
-    let on_gateway = now.proxied || now.name == model::PLATFORM;
+    let on_gateway = current.proxied || current.name == model::PLATFORM;
     let same_gateway = has_proxy(before) == has_proxy(after)
-        && was.ports.iter().all(|port| now.ports.contains(port) && has_tls(was, port) == has_tls(now, port));
-    was.through == now.through
+        && previous
+            .ports
+            .iter()
+            .all(|port| current.ports.contains(port) && has_tls(previous, port) == has_tls(current, port));
+    previous.through == current.through
         && old.candidates.iter().any(|host| new.candidates.contains(host))
         && (!on_gateway || same_gateway)
 }
@@ -78,26 +81,27 @@ fn is_assigned(cluster: &Cluster, address: IpAddr) -> bool {
 }
 
 /// A host's probes of the old addresses.
-pub fn probes_of_former(between: &Cluster, host: &Host) -> Vec<Probe> {
-    let of_former = |probe: &Probe| {
-        let mut tags = between.endpoints.iter().filter(|e| e.former).map(Endpoint::tag);
+pub fn probes_of_former(overlap: &Cluster, host: &Host) -> Vec<Probe> {
+    let is_former = |probe: &Probe| {
+        let mut tags = overlap.endpoints.iter().filter(|e| e.former).map(Endpoint::tag);
         tags.any(|tag| probe.name == format!("holds-{tag}") || probe.name.starts_with(&format!("reach-{tag}-")))
     };
-    crate::health::probes(between, host).into_iter().filter(of_former).collect()
+    crate::health::probes(overlap, host).into_iter().filter(is_former).collect()
 }
 
 /// Selects the steps that make both addresses serve. Nothing else runs before the names change.
-pub fn overlap_steps(between: &Cluster) -> Selection {
-    select_by_role(between, |addresses| addresses.serves)
+pub fn overlap_steps(overlap: &Cluster) -> Selection {
+    select_by_role(overlap, |addresses| addresses.serves)
 }
 
 /// Selects the steps that point names to the new addresses, and stop balancers from accepting clients at the old ones.
-pub fn redirect_steps(between: &Cluster) -> Selection {
-    select_by_role(between, |addresses| addresses.redirects)
+pub fn redirect_steps(overlap: &Cluster) -> Selection {
+    select_by_role(overlap, |addresses| addresses.redirects)
 }
 
-fn select_by_role(between: &Cluster, part: fn(&VipRoles) -> bool) -> Selection {
-    let only = components::all().iter().filter(|c| part(&c.disruption().vip_roles(between))).map(|c| c.id().to_owned());
+fn select_by_role(overlap: &Cluster, has_role: fn(&VipRoles) -> bool) -> Selection {
+    let only =
+        components::all().iter().filter(|c| has_role(&c.disruption().vip_roles(overlap))).map(|c| c.id().to_owned());
     Selection { only: only.collect(), ..Selection::default() }
 }
 
@@ -114,15 +118,15 @@ mod tests {
     fn both_addresses_serve_while_a_virtual_ip_changes() {
         let (before, after) = (cluster(&[]), cluster(&[("10.88.0.101", "10.88.0.111")]));
         assert_eq!(overlap_cluster(&before, &before), None);
-        let between = overlap_cluster(&before, &after).unwrap();
-        let of = |cluster: &Cluster| {
+        let overlap = overlap_cluster(&before, &after).unwrap();
+        let database_vips = |cluster: &Cluster| {
             let vips = cluster.vips().filter(|(e, _)| e.name == model::DATABASE);
             vips.map(|(e, vip)| (e.tag(), vip.address.to_string(), vip.vrid)).collect::<Vec<_>>()
         };
-        let [old, new] = [&before, &after].map(|c| of(c).remove(0));
-        assert_eq!(of(&between), [new, ("database-former".to_owned(), old.1, old.2)]);
-        assert_eq!(overlap_steps(&between).only, ["kernel", "balancer", "gateway", "vip"]);
-        assert_eq!(redirect_steps(&between).only, ["names", "balancer", "gateway"]);
+        let [old, new] = [&before, &after].map(|c| database_vips(c).remove(0));
+        assert_eq!(database_vips(&overlap), [new, ("database-former".to_owned(), old.1, old.2)]);
+        assert_eq!(overlap_steps(&overlap).only, ["kernel", "balancer", "gateway", "vip"]);
+        assert_eq!(redirect_steps(&overlap).only, ["names", "balancer", "gateway"]);
     }
 
     #[test]
@@ -137,9 +141,9 @@ mod tests {
         let before = model::parse(text).unwrap();
         let (_, vip) = before.vips().find(|(e, _)| e.name == model::DATABASE).unwrap();
         let after = model::parse(&text.replace(&vip.address.to_string(), "10.88.0.222")).unwrap();
-        let between = overlap_cluster(&before, &after).unwrap();
-        assert!(overlap_steps(&between).only.contains(&"agent".to_owned()));
-        let asked: Vec<_> = probes_of_former(&between, &between.hosts[0]).into_iter().map(|p| p.name).collect();
-        assert_eq!(asked, ["reach-database-former-3306", "holds-database-former"]);
+        let overlap = overlap_cluster(&before, &after).unwrap();
+        assert!(overlap_steps(&overlap).only.contains(&"agent".to_owned()));
+        let probe_names: Vec<_> = probes_of_former(&overlap, &overlap.hosts[0]).into_iter().map(|p| p.name).collect();
+        assert_eq!(probe_names, ["reach-database-former-3306", "holds-database-former"]);
     }
 }

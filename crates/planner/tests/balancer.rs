@@ -8,17 +8,19 @@ use planner::health::{ClusterReports, health};
 use wire::Note;
 use wire::balancer::{ANSWERED, OPEN, UNRESOLVED};
 
-/// `through`: the gateways that reply through the balancer, or the error. `shut`: the gateways that only reach
-/// themselves.
-fn evaluate(through: Result<&str, &str>, shut: &[&str]) -> String {
+/// `via_balancer`: the gateways that reply through the balancer, or the error. `blocked`: the gateways that no other
+/// host can reach.
+fn evaluate(via_balancer: Result<&str, &str>, blocked: &[&str]) -> String {
     let text = model::preset(model::Preset::ThreeNode)
         .replace("vip: 10.88.0.100, names: [platform.example.com]", "external: { address: lb.invalid }");
     let cluster = model::parse(&text).unwrap();
     let mut reports = common::healthy_reports(&cluster);
-    for (by, report) in reports.iter_mut().flat_map(|(by, all)| all.iter_mut().map(move |report| (by, report))) {
-        let open = cluster.hosts.iter().filter(|host| host.name == *by || !shut.contains(&host.name.as_str()));
+    for (reporter, report) in
+        reports.iter_mut().flat_map(|(reporter, all)| all.iter_mut().map(move |report| (reporter, report)))
+    {
+        let open = cluster.hosts.iter().filter(|host| host.name == *reporter || !blocked.contains(&host.name.as_str()));
         let open: Vec<_> = open.map(|host| format!("{}:80", host.address)).collect();
-        match (report.name.as_str(), through) {
+        match (report.name.as_str(), via_balancer) {
             ("behind-platform", _) => report.readings = [(OPEN.to_owned(), open.join(" "))].into(),
             ("reach-platform-80", Ok(hosts)) => report.readings = [(ANSWERED.to_owned(), hosts.to_owned())].into(),
             ("reach-platform-80", Err(why)) => (report.ok, report.note) = (false, Some(Note::new(why))),
@@ -34,7 +36,7 @@ fn evaluate(through: Result<&str, &str>, shut: &[&str]) -> String {
 }
 
 #[test]
-fn every_port_is_tried_at_the_balancer_and_on_each_gateway() {
+fn ingress_health_combines_load_balancer_and_gateway_probes() {
     let (all, two) = (Ok("node1 node2 node3"), Ok("node1 node2"));
     assert_eq!(evaluate(all, &[]), "Healthy Some(2)");
     assert_eq!(evaluate(two, &[]), "Healthy Some(2) unused hosts=node3 port=80");

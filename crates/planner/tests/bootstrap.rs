@@ -19,7 +19,7 @@ fn package_sources_are_configured_before_any_installation() {
 }
 
 #[test]
-fn the_pair_shares_no_port() {
+fn port_conflicts_block_the_bootstrap_pair() {
     let refused =
         |world: &World| world.plan().step("bootstrap/node2/run").unwrap().blocked.clone().map(|note| note.to_string());
     let gateway = EXAMPLE
@@ -28,13 +28,13 @@ fn the_pair_shares_no_port() {
     assert_eq!(refused(&fresh(&gateway)).unwrap(), "bootstrap-port-clash component=gateway port=443");
     assert_eq!(refused(&fresh(&gateway.replace("102,", "102, ports: [5443],"))), None);
     let mut world = fresh(EXAMPLE);
-    let theirs = Listening { address: [0; 4].into(), port: 443, process: "nginx".into(), unit: "nginx.service".into() };
-    world.facts.get_mut(&"node2".into()).unwrap().listening.push(theirs);
+    let nginx = Listening { address: [0; 4].into(), port: 443, process: "nginx".into(), unit: "nginx.service".into() };
+    world.facts.get_mut(&"node2".into()).unwrap().listening.push(nginx);
     assert!(refused(&world).unwrap().starts_with("bootstrap-port-taken"));
 }
 
 #[test]
-fn changes_that_affect_clients_of_the_pair_are_announced() {
+fn client_visible_bootstrap_changes_are_announced() {
     let remark_code = |text: &str| {
         let [before, after] = [EXAMPLE, text].map(|text| model::parse(text).unwrap());
         components::registry::changes(&before, &after).map(|note| note.code).unwrap_or_default()
@@ -51,25 +51,25 @@ fn changes_that_affect_clients_of_the_pair_are_announced() {
 }
 
 #[test]
-fn a_pair_with_its_own_dns_has_no_external_dependency() {
-    let by_hand = EXAMPLE.replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: b.example.com }");
-    let [own, by_hand] =
-        [by_hand.replace("    mirrors:", "    dns: {}\n    mirrors:"), by_hand].map(|it| model::parse(&it).unwrap());
-    let needs_others = |cluster| format!("{:?}", components::capabilities(cluster)).contains("Outside");
-    assert_eq!([&own, &by_hand].map(needs_others), [false, true]);
-    assert_eq!(components::registry::name_servers_change(&own, &by_hand).unwrap().code, "plan-bootstrap-no-resolvers");
+fn a_bootstrap_pair_with_its_own_dns_has_no_external_dependency() {
+    let manual = EXAMPLE.replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: b.example.com }");
+    let [own, manual] =
+        [manual.replace("    mirrors:", "    dns: {}\n    mirrors:"), manual].map(|it| model::parse(&it).unwrap());
+    let has_dependency = |cluster| format!("{:?}", components::capabilities(cluster)).contains("Outside");
+    assert_eq!([&own, &manual].map(has_dependency), [false, true]);
+    assert_eq!(components::registry::name_servers_change(&own, &manual).unwrap().code, "plan-bootstrap-no-resolvers");
 }
 
 #[test]
-fn a_pair_with_another_name_or_port_is_not_kept_at_its_old_address() {
+fn no_vip_overlap_if_the_bootstrap_name_or_port_changes() {
     let file = include_str!("../../../examples/offline.yaml");
-    let both = |to: &str| {
+    let overlaps = |to: &str| {
         let after = model::parse(&file.replace("102, names: [bootstrap.example.com]", to)).unwrap();
         planner::vip_change::overlap_cluster(&model::parse(file).unwrap(), &after).is_some()
     };
     let same = "103, names: [bootstrap.example.com]";
     assert_eq!(
-        [same, "103, names: [hub.example.com]", &format!("{same}, ports: [5443]")].map(both),
+        [same, "103, names: [hub.example.com]", &format!("{same}, ports: [5443]")].map(overlaps),
         [true, false, false]
     );
 }

@@ -21,7 +21,7 @@ fn rolling() -> Plan {
 }
 
 #[test]
-fn sound_plans_have_no_flaw() {
+fn valid_plans_have_no_flaw() {
     for preset in [Preset::Single, Preset::ThreeNode, Preset::FiveNode] {
         assert_eq!(check(&World::fresh(preset).plan()), []);
     }
@@ -31,8 +31,8 @@ fn sound_plans_have_no_flaw() {
 #[test]
 fn a_duplicate_step_is_a_flaw() {
     let mut plan = rolling();
-    let again = plan.steps[0].clone();
-    plan.steps.push(again);
+    let duplicate = plan.steps[0].clone();
+    plan.steps.push(duplicate);
     assert!(check(&plan).contains(&Flaw::Duplicate("etcd/node1/run".to_owned())));
 }
 
@@ -45,14 +45,14 @@ fn a_step_before_its_dependency_is_a_flaw() {
 }
 
 #[test]
-fn two_restarts_at_once() {
+fn concurrent_restarts_are_a_flaw() {
     let mut plan = rolling();
     plan.steps[1].needs.clear();
     assert_eq!(check(&plan), [Flaw::TwoAtOnce("etcd/node1/run".to_owned(), "etcd/node2/run".to_owned())]);
 }
 
 #[test]
-fn two_bootstraps() {
+fn two_galera_bootstraps_are_a_flaw() {
     let mut world = World::settled(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
         world = world.with(host, "unit:mariadb.service", stopped()).with_fact(host, &FactQuery::Galera, was_at(7));
@@ -71,7 +71,7 @@ fn two_bootstraps() {
 }
 
 #[test]
-fn secrets() {
+fn private_keys_and_passwords_in_a_plan_are_flaws() {
     let mut plan = World::fresh(Preset::Single).plan();
     for resource in plan.steps.iter_mut().flat_map(|s| &mut s.resources) {
         match resource {
@@ -92,9 +92,8 @@ fn secrets() {
     assert!(!format!("{flaws:?}").contains("password"));
 }
 
-/// A secret is detected in the other resources and probes that can carry one to a host.
 #[test]
-fn secrets_of_every_kind() {
+fn secrets_in_files_schemas_and_probes_are_flaws() {
     let secret = || Some(Secret::new("hunter2".to_owned()));
     let server = |password| ExternalServer {
         host: "db".into(),

@@ -15,8 +15,8 @@ fn variants(platform: u8, database: u8) -> Vec<Cluster> {
             format!("{{ name: node{n}, address: 10.88.0.1{n}, roles: [control, database{gateway}] }}")
         };
         let hosts = [1, 2, 3].map(host).join(", ");
-        for front in ["", ", vrid: 7", ", tls: {}"] {
-            for back in [
+        for platform_options in ["", ", vrid: 7", ", tls: {}"] {
+            for database_options in [
                 "",
                 ", through: haproxy, ports: [3309]",
                 ", through: haproxy, ports: [3309], candidates: [node2, node3]",
@@ -30,8 +30,8 @@ spec:
   networks: [{{ name: lan, cidr: 10.88.0.0/24 }}]
   hosts: [{hosts}]
   endpoints:
-    - {{ name: platform, vip: 10.88.0.{platform}{front} }}
-    - {{ name: database, vip: 10.88.0.{database}{back} }}
+    - {{ name: platform, vip: 10.88.0.{platform}{platform_options} }}
+    - {{ name: database, vip: 10.88.0.{database}{database_options} }}
   database: {{ replication: {{}} }}
 "
                 );
@@ -68,7 +68,7 @@ fn assert_complete(cluster: &Cluster) {
     }
 }
 
-/// The scripts ask the agents, which must know the endpoint already unless they are updated first.
+/// keepalived's check scripts query the agents, which must already know the endpoint unless they are updated first.
 fn assert_agents_can_answer(before: &Cluster, transition: &Cluster) {
     if overlap_steps(transition).only.contains(&"agent".to_owned()) {
         return;
@@ -83,7 +83,7 @@ fn assert_agents_can_answer(before: &Cluster, transition: &Cluster) {
 }
 
 #[test]
-fn every_configuration_defines_what_it_references() {
+fn keepalived_configs_have_no_undefined_or_duplicate_names() {
     let edited = [variants(110, 101), variants(100, 111), variants(110, 111)].concat();
     edited.iter().for_each(assert_complete);
     let mut transitions = 0;

@@ -51,20 +51,20 @@ fn plan(cluster: &Cluster, facts: &Hosts, difference: &Difference) -> Plan {
 /// Simulates the plan's Kubernetes actions, up to but excluding the step `until`.
 fn execute(hosts: &mut Hosts, plan: &Plan, until: &str) {
     for step in plan.steps.iter().take_while(|step| step.id != until) {
-        let has = has(hosts, step.host.as_str());
+        let node = has(hosts, step.host.as_str());
         for resource in &step.resources {
             match resource.clone() {
                 Resource::Kubernetes(Work::Fetch { release, .. }) => {
-                    has.kubelet.get_or_insert(release.version.clone());
-                    has.releases.push(release);
+                    node.kubelet.get_or_insert(release.version.clone());
+                    node.releases.push(release);
                 }
-                Resource::Kubernetes(Work::Enrol { .. }) => (has.enrolled, has.kubelet_runs) = (true, true),
-                Resource::Kubernetes(Work::Master { master, .. }) => (has.master, has.whole) = (Some(master), true),
-                Resource::Kubernetes(Work::Join { master }) => has.master = Some(master),
-                Resource::Kubernetes(Work::Joined) => has.whole = true,
-                Resource::Kubernetes(Work::Kubelet { version, .. }) => has.kubelet = Some(version),
+                Resource::Kubernetes(Work::Enrol { .. }) => (node.enrolled, node.kubelet_runs) = (true, true),
+                Resource::Kubernetes(Work::Master { master, .. }) => (node.master, node.whole) = (Some(master), true),
+                Resource::Kubernetes(Work::Join { master }) => node.master = Some(master),
+                Resource::Kubernetes(Work::Joined) => node.whole = true,
+                Resource::Kubernetes(Work::Kubelet { version, .. }) => node.kubelet = Some(version),
                 Resource::Kubernetes(Work::Addons { addons, nodes, .. }) => {
-                    has.cluster =
+                    node.cluster =
                         Some(kubernetes::ApiFacts { addons: Some(addons), roles: nodes, ..Default::default() });
                 }
                 _ => {}
@@ -97,10 +97,10 @@ fn refusal(version: &str, facts: &Hosts) -> Option<String> {
 fn the_first_control_plane_node_bootstraps_without_the_virtual_ip() {
     let cluster = cluster("1.29.4");
     let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
-    for master in ["kubernetes/node1/run", "kubernetes/node2/run"] {
-        assert!(!waits_for(&bootstrapping, "vip/node1/run", master));
+    for step_id in ["kubernetes/node1/run", "kubernetes/node2/run"] {
+        assert!(!waits_for(&bootstrapping, "vip/node1/run", step_id));
         assert!(
-            waits_for(&bootstrapping, "kubelet/node5/run", master) && !bootstrapping.step(master).unwrap().disturbs
+            waits_for(&bootstrapping, "kubelet/node5/run", step_id) && !bootstrapping.step(step_id).unwrap().disturbs
         );
     }
     assert!(!bootstrapping.step("kubernetes/node1/run").unwrap().needs.iter().any(|need| need.starts_with("vip/")));
@@ -109,7 +109,7 @@ fn the_first_control_plane_node_bootstraps_without_the_virtual_ip() {
 }
 
 #[test]
-fn nodes_that_kubernetes_does_not_know_join_through_the_virtual_ip() {
+fn unregistered_nodes_join_through_the_vip() {
     let cluster = cluster("1.29.4");
     let joining = |plan: &Plan| -> Vec<String> {
         let at_vip = |first: &Resource| matches!(first, Resource::Kubernetes(Work::Register { endpoint, .. }) if endpoint == "10.88.0.100:6443");
@@ -135,8 +135,8 @@ fn nodes_that_kubernetes_does_not_know_join_through_the_virtual_ip() {
     assert!(joining(&bootstrapping).iter().all(|step| waits_for(&bootstrapping, step, "vip/node1/run")));
 
     for endpoint in ["host: node2", "vip: 10.88.0.100, candidates: [node2, node3]"] {
-        let apart = model::parse(&EXAMPLE.replace("vip: 10.88.0.100", endpoint)).unwrap();
-        let bootstrapping = plan(&apart, &bare(&apart), &Difference::Missing);
+        let separate = model::parse(&EXAMPLE.replace("vip: 10.88.0.100", endpoint)).unwrap();
+        let bootstrapping = plan(&separate, &bare(&separate), &Difference::Missing);
         let registers = |step: &str| bootstrapping.step(step).unwrap().resources.iter().any(Resource::uses_endpoint);
         assert!(!registers("kubernetes/node2/run") && registers("kubelet/node4/run"), "{endpoint}");
     }
@@ -165,9 +165,9 @@ fn control_plane_nodes_join_one_at_a_time_and_workers_in_parallel() {
     assert_eq!(bootstrapping.step("kube-addons/node3/run").unwrap().resources, [Resource::Kubernetes(Work::Joined)]);
 
     // The run was interrupted before the second node was ready.
-    let mut begun = hosts.clone();
-    execute(&mut begun, &bootstrapping, "kubernetes/node3/run");
-    let next = plan(&cluster, &begun, &Difference::None);
+    let mut interrupted = hosts.clone();
+    execute(&mut interrupted, &bootstrapping, "kubernetes/node3/run");
+    let next = plan(&cluster, &interrupted, &Difference::None);
     assert!(awaited(&next, "node2") && awaited(&next, "node3") && next.step("kube-addons/node3/run").is_none());
 
     hosts.remove(&"node1".into());
@@ -177,23 +177,25 @@ fn control_plane_nodes_join_one_at_a_time_and_workers_in_parallel() {
 }
 
 #[test]
-fn the_grpc_proxy_follows_the_balancer_and_removing_its_worker_rotates_all_cas() {
+fn grpc_proxy_starts_after_the_balancer_and_node_removal_rotates_all_cas() {
     let example = include_str!("../../../examples/rainbond-5.17-kubernetes.yaml")
         .replace("\n  endpoints:", "\n    - { name: extra, address: 10.88.0.19, roles: [compute] }\n  endpoints:");
     let with = |value| model::parse(&example.replace("1.27.16", &format!("1.27.16, etcdProxy: {value}"))).unwrap();
     let [none, plain, grpc] = ["false", "true", "grpc"].map(with);
     let bootstrapping = plan(&grpc, &bare(&grpc), &Difference::Missing);
     assert!(waits_for(&bootstrapping, "kube-etcd-proxy/extra/run", "kube-balancer/extra/run"));
-    let keeps_off = |host: &str| {
+    let disables_etcd = |host: &str| {
         let step = bootstrapping.step(&format!("kube-etcd-proxy/{host}/configure")).unwrap();
         step.resources.iter().any(|resource| resource.key().ends_with("etcd.service.d/quorate-off.conf"))
     };
-    assert!(keeps_off("extra") && !keeps_off("node1"));
+    assert!(disables_etcd("extra") && !disables_etcd("node1"));
 
     let proxy = components::by_id("kube-etcd-proxy").unwrap();
     let mut hosts = bare(&grpc);
-    let runs = Fact::Unit(wire::facts::UnitFacts { exists: true, enabled: true, active: "active".to_owned() });
-    hosts.values_mut().for_each(|facts| drop(facts.answers.insert("unit:etcd.service".to_owned(), runs.clone())));
+    let active_unit = Fact::Unit(wire::facts::UnitFacts { exists: true, enabled: true, active: "active".to_owned() });
+    hosts
+        .values_mut()
+        .for_each(|facts| drop(facts.answers.insert("unit:etcd.service".to_owned(), active_unit.clone())));
     let refused = proxy.membership().plan(ClusterFacts { cluster: &grpc, facts: &hosts, recover_with: None }).starts;
     assert_eq!(refused.into_keys().collect::<Vec<_>>(), [HostName::from("extra")]);
     assert!(proxy.hosts(&plain).is_empty() && proxy.hosts(&none).is_empty());
@@ -272,7 +274,7 @@ fn the_step_that_downloads_a_release_first_installs_the_trusted_cas() {
 }
 
 #[test]
-fn an_upstream_etcd_lifts_the_limit_of_the_package() {
+fn an_upstream_etcd_overrides_the_packaged_version_limit() {
     let mut hosts = running("1.30.3");
     let query = FactQuery::command_output(vec!["etcd".into(), "--version".into()]).key();
     hosts.get_mut(&"node2".into()).unwrap().answers.insert(query, Fact::Printed(Ok("etcd Version: 3.4.23\n".into())));
@@ -281,13 +283,13 @@ fn an_upstream_etcd_lifts_the_limit_of_the_package() {
 }
 
 #[test]
-fn registries_get_their_transport_and_accounts_stay_out_of_the_plan() {
+fn registry_transports_are_configured_and_passwords_stay_out_of_the_plan() {
     let cluster = cluster(
         "1.29.4, registryMirrors: { docker.io: 'https://a.io' }, registries: [{ address: 'b.io:5000', plainHttp: true }, \
          { address: a.io, caFile: /ca.crt, account: { user: me, passwordFrom: { env: P } } }]",
     );
     let plan = plan(&cluster, &bare(&cluster), &Difference::Missing);
-    let find = |end: &str| plan.steps.iter().flat_map(|step| &step.resources).find(|it| it.key().ends_with(end));
+    let find = |suffix: &str| plan.steps.iter().flat_map(|step| &step.resources).find(|it| it.key().ends_with(suffix));
     let hosts_toml = |registry: &str| match find(&format!("/{registry}/hosts.toml")) {
         Some(Resource::File { content, .. }) => content.as_str(),
         other => panic!("{registry}: {other:?}"),
@@ -316,9 +318,9 @@ fn kubelets_get_serving_certificates_one_at_a_time_before_api_servers_verify_the
     let mut hosts = running("1.29.4");
     assert!(has(&mut hosts, "node1").master.as_ref().unwrap().kubeadm.contains(VERIFY));
     for host in &cluster.hosts {
-        let has = has(&mut hosts, host.name.as_str());
-        (has.enrolled, has.self_signed) = (false, true);
-        has.master.iter_mut().for_each(|master| master.kubeadm = master.kubeadm.replace(VERIFY, "earlier"));
+        let node = has(&mut hosts, host.name.as_str());
+        (node.enrolled, node.self_signed) = (false, true);
+        node.master.iter_mut().for_each(|master| master.kubeadm = master.kubeadm.replace(VERIFY, "earlier"));
     }
     let verifies = |plan: &Plan| format!("{:?}", plan.step("kubernetes/node1/run").unwrap().resources).contains(VERIFY);
     let announces = |plan: &Plan, code: &str| plan.remarks.iter().any(|note| note.code == code);
@@ -331,7 +333,7 @@ fn kubelets_get_serving_certificates_one_at_a_time_before_api_servers_verify_the
     let postponed = plan(&cluster, &hosts, &Difference::None);
     assert!(!verifies(&postponed) && announces(&postponed, "plan-kubelet-verification-postponed"));
 
-    // Once it is on, an unreachable node does not turn it off.
+    // Once verification is enabled, an unreachable node does not disable it.
     let mut hosts = running("1.29.4");
     hosts.remove(&"node5".into());
     assert_eq!(plan(&cluster, &hosts, &Difference::None).steps, []);
@@ -365,13 +367,13 @@ fn containerd_is_configured_with_the_mirrors() {
     let cluster = cluster(&format!("1.29.4, registryMirrors: {mirrors}"));
     let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
     let configured = |registry: &str| {
-        let of = |resource: &Resource| match resource {
+        let hosts_toml = |resource: &Resource| match resource {
             Resource::File { path, content, .. } if path.ends_with(format!("{registry}/hosts.toml")) => {
                 Some(content.clone())
             }
             _ => None,
         };
-        bootstrapping.step("containerd/node5/configure").unwrap().resources.iter().find_map(of).unwrap()
+        bootstrapping.step("containerd/node5/configure").unwrap().resources.iter().find_map(hosts_toml).unwrap()
     };
     assert!(
         configured("docker.io").contains("[host.\"https://hub.example.com\"]")
@@ -384,22 +386,21 @@ fn containerd_is_configured_with_the_mirrors() {
 
 #[test]
 fn an_upgrade_resumes_from_any_step_and_upgrades_api_servers_before_kubelets() {
-    let whole = plan(&cluster("1.30.3"), &running("1.29.4"), &Difference::None);
-    let disturbing: Vec<_> = whole.steps.iter().filter(|step| step.disturbs).map(|step| step.id.as_str()).collect();
-    let restarts =
-        whole.steps.iter().flat_map(|step| &step.changes).filter(|change| change.kind == ChangeKind::Restart);
+    let full = plan(&cluster("1.30.3"), &running("1.29.4"), &Difference::None);
+    let disturbing: Vec<_> = full.steps.iter().filter(|step| step.disturbs).map(|step| step.id.as_str()).collect();
+    let restarts = full.steps.iter().flat_map(|step| &step.changes).filter(|change| change.kind == ChangeKind::Restart);
     assert_eq!([disturbing.len(), restarts.count()], [3 + 5; 2]);
     assert!(disturbing[..3].iter().all(|id| id.starts_with("kubernetes/")));
-    assert!(disturbing.windows(2).all(|pair| waits_for(&whole, pair[1], pair[0])));
+    assert!(disturbing.windows(2).all(|pair| waits_for(&full, pair[1], pair[0])));
     assert!(
-        waits_for(&whole, disturbing[0], "containerd/node5/run")
-            && waits_for(&whole, "kube-addons/node1/run", disturbing[7])
+        waits_for(&full, disturbing[0], "containerd/node5/run")
+            && waits_for(&full, "kube-addons/node1/run", disturbing[7])
     );
-    for (place, step) in whole.steps.iter().enumerate() {
+    for (index, step) in full.steps.iter().enumerate() {
         let mut hosts = running("1.29.4");
-        execute(&mut hosts, &whole, &step.id);
+        execute(&mut hosts, &full, &step.id);
         let ids = |steps: &[planner::Step]| steps.iter().map(|step| step.id.clone()).collect::<Vec<_>>();
-        assert_eq!(ids(&plan(&cluster("1.30.3"), &hosts, &Difference::None).steps), ids(&whole.steps[place..]));
+        assert_eq!(ids(&plan(&cluster("1.30.3"), &hosts, &Difference::None).steps), ids(&full.steps[index..]));
         assert_eq!(refusal("1.30.3", &hosts), None);
     }
 }
@@ -407,8 +408,8 @@ fn an_upgrade_resumes_from_any_step_and_upgrades_api_servers_before_kubelets() {
 #[test]
 fn a_kubelet_upgrade_on_the_control_plane_counts_as_an_api_server_restart() {
     let (mut hosts, after) = (running("1.29.4"), cluster("1.30.3"));
-    let whole = plan(&after, &hosts, &Difference::None);
-    execute(&mut hosts, &whole, "kubelet/node1/run");
+    let full = plan(&after, &hosts, &Difference::None);
+    execute(&mut hosts, &full, "kubelet/node1/run");
     let rest = plan(&after, &hosts, &Difference::None);
     let disturbed = |id: &str| rest.step(id).unwrap().disturbed(&after);
     assert_eq!(
@@ -425,7 +426,7 @@ fn a_kubelet_upgrade_on_the_control_plane_counts_as_an_api_server_restart() {
 }
 
 #[test]
-fn a_node_that_was_left_drained_comes_first_and_a_patch_release_drains_none() {
+fn a_drained_node_is_upgraded_first_and_a_patch_upgrade_drains_none() {
     let mut hosts = running("1.29.4");
     has(&mut hosts, "node5").switching = true;
     let plan = plan(&cluster("1.29.9"), &hosts, &Difference::None);
@@ -462,7 +463,7 @@ fn the_skew_policy_is_checked_before_the_first_step() {
 }
 
 #[test]
-fn etcd_must_be_new_enough_before_anything_else() {
+fn a_kubernetes_upgrade_is_refused_if_etcd_is_too_old() {
     let mut hosts = running("1.30.3");
     let query = FactQuery::command_output(vec!["etcd".into(), "--version".into()]).key();
     for (etcd, refused) in [("3.4.23", Some("kubernetes-etcd-old")), ("3.5.16", None)] {
@@ -476,20 +477,21 @@ fn etcd_must_be_new_enough_before_anything_else() {
 }
 
 #[test]
-fn containerd_and_the_kubelet_must_have_a_protocol_in_common() {
-    let needs = |version: &str, has: Option<&str>, offered: &str| {
+fn containerd_and_the_kubelet_must_share_a_cri_version() {
+    let needs = |version: &str, installed: Option<&str>, available: &str| {
         let (cluster, mut facts) = (cluster(version), Facts::default());
-        let printed =
-            has.map(|has| Fact::Printed(Ok(format!("containerd github.com/containerd/containerd {has} 0f\n"))));
+        let output = installed.map(|installed| {
+            Fact::Printed(Ok(format!("containerd github.com/containerd/containerd {installed} 0f\n")))
+        });
         let query = FactQuery::command_output(vec!["containerd".into(), "--version".into()]);
-        facts.answers.extend(printed.map(|fact| (query.key(), fact)));
-        let offered = Fact::Packages([("containerd".to_owned(), offered.to_owned())].into());
-        facts.answers.insert(FactQuery::Offered(vec!["containerd".into()]).key(), offered);
-        let at = HostFacts { cluster: &cluster, host: &cluster.hosts[4], facts: &facts };
+        facts.answers.extend(output.map(|fact| (query.key(), fact)));
+        let available = Fact::Packages([("containerd".to_owned(), available.to_owned())].into());
+        facts.answers.insert(FactQuery::Offered(vec!["containerd".into()]).key(), available);
+        let host_facts = HostFacts { cluster: &cluster, host: &cluster.hosts[4], facts: &facts };
         components::by_id("containerd")
             .unwrap()
             .preflight()
-            .host_findings(at)
+            .host_findings(host_facts)
             .iter()
             .map(|it| it.note.args["needs"].clone())
             .collect::<String>()
@@ -522,7 +524,7 @@ fn changes_to_immutable_kubernetes_settings_are_refused() {
 }
 
 #[test]
-fn coredns_gets_servers_that_a_pod_can_reach() {
+fn the_kubelets_resolv_conf_has_no_loopback_nameserver() {
     let cluster = cluster("1.29.4");
     let chosen = |host: &str, resolved: &str| {
         let file = |(path, text): (&str, &str)| (FactQuery::File(path.into()).key(), Fact::File(Some(text.to_owned())));
@@ -535,13 +537,13 @@ fn coredns_gets_servers_that_a_pod_can_reach() {
             host: &cluster.hosts[0],
             facts: &facts,
         });
-        let named = |resource: &Resource| match resource {
+        let resolv_conf = |resource: &Resource| match resource {
             Resource::File { content, .. } => {
                 content.lines().find_map(|line| line.strip_prefix("resolvConf: ")).map(str::to_owned)
             }
             _ => None,
         };
-        desired.iter().find_map(named).unwrap()
+        desired.iter().find_map(resolv_conf).unwrap()
     };
     assert_eq!(chosen("nameserver 10.0.0.2\n", ""), "/etc/resolv.conf");
     assert_eq!(chosen("nameserver 127.0.0.53\n", "nameserver 10.0.0.2\n"), "/run/systemd/resolve/resolv.conf");
@@ -552,7 +554,7 @@ fn coredns_gets_servers_that_a_pod_can_reach() {
 fn control_plane_nodes_take_snapshots_or_preflight_reports_their_absence() {
     const DIRECTORY: &str = "backup: { to: { directory: { path: /mnt/b } } }";
     const STORE: &str = "backup: { to: { s3: { endpoint: 'https://s3.example.com', bucket: abc, accessKeyFrom: { env: A }, secretKeyFrom: { env: B } } } }";
-    let of_database = |role: &str, backup: &str| {
+    let with_database = |role: &str, backup: &str| {
         let host = if role == "control" { "node1" } else { "node4" };
         let database = format!(
             "    - {{ name: database, host: {host} }}
@@ -566,26 +568,26 @@ fn control_plane_nodes_take_snapshots_or_preflight_reports_their_absence() {
         )
     };
     let with = |file: &str, keys: &str| file.replace("1.29.4", &format!("1.29.4, {keys}"));
-    for (file, takers, lacks) in [
+    for (file, expected_hosts, reason) in [
         (EXAMPLE.to_owned(), "", "none"),
         (with(EXAMPLE, DIRECTORY), "node3", ""),
         (with(EXAMPLE, STORE), "node1 node2 node3", ""),
-        (of_database("control", DIRECTORY), "", ""),
-        (of_database("compute", DIRECTORY), "", "apart"),
-        (of_database("compute", STORE), "node1 node2 node3", ""),
-        (with(&of_database("compute", STORE), "etcd: shared"), "", "shared"),
+        (with_database("control", DIRECTORY), "", ""),
+        (with_database("compute", DIRECTORY), "", "apart"),
+        (with_database("compute", STORE), "node1 node2 node3", ""),
+        (with(&with_database("compute", STORE), "etcd: shared"), "", "shared"),
     ] {
         let cluster = model::parse(&file).unwrap();
         let hosts = components::by_id("kube-snapshots").unwrap().hosts(&cluster);
-        assert_eq!(hosts.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(" "), takers, "{file}");
+        assert_eq!(hosts.iter().map(|host| host.name.as_str()).collect::<Vec<_>>().join(" "), expected_hosts, "{file}");
         let found = planner::preflight::preflight(&cluster, &BTreeMap::new(), &BTreeMap::new(), &BTreeMap::new());
         let found = found.iter().find(|finding| finding.note.code == "preflight-kubernetes-unsaved");
-        assert_eq!(found.map_or("", |finding| &finding.note.args["why"]), lacks, "{file}");
+        assert_eq!(found.map_or("", |finding| &finding.note.args["why"]), reason, "{file}");
     }
 }
 
 #[test]
-fn a_shared_etcd_counts_for_the_control_plane() {
+fn the_control_plane_depends_on_a_shared_etcd() {
     let cluster = cluster("1.29.4, etcd: shared");
     let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
     assert!(bootstrapping.steps.iter().all(|step| step.component != "kube-etcd"));
@@ -598,12 +600,12 @@ fn a_shared_etcd_counts_for_the_control_plane() {
 }
 
 #[test]
-fn another_repository_counts_only_once_its_images_are_there() {
+fn a_new_image_repository_is_used_only_after_its_images_are_pulled() {
     let (moved, mut hosts) = (cluster("1.29.4, imageRepository: new.example.com/k8s"), running("1.29.4"));
     let runtime = components::by_id("containerd").unwrap();
     let configured = |hosts: &Hosts| {
-        let at = HostFacts { cluster: &moved, host: &moved.hosts[0], facts: &hosts[&moved.hosts[0].name] };
-        [format!("{:?}", runtime.desired(at)), runtime.in_use(at.facts).join(" ")]
+        let host_facts = HostFacts { cluster: &moved, host: &moved.hosts[0], facts: &hosts[&moved.hosts[0].name] };
+        [format!("{:?}", runtime.desired(host_facts)), runtime.in_use(host_facts.facts).join(" ")]
             .map(|text| text.contains("new.example.com"))
     };
     assert_eq!(configured(&hosts), [false, false]);
@@ -613,7 +615,7 @@ fn another_repository_counts_only_once_its_images_are_there() {
 }
 
 #[test]
-fn no_node_loses_the_mount_under_its_volumes() {
+fn changing_the_mount_of_a_storage_class_is_refused() {
     let with = |class: &str, mounts: &str| {
         let file = EXAMPLE.replace("[control]", "[control, storage]").replace("1.29.4", &format!("1.29.4, {class}"));
         model::parse(&format!("{file}  storage: {{ glusterfs: {{}}, {mounts} }}\n")).unwrap()
@@ -679,24 +681,25 @@ fn conntrack_comes_from_the_image_and_an_older_image_needs_no_package_source() {
 }
 
 #[test]
-fn an_image_that_lacks_what_a_node_needs_is_refused() {
+fn an_engine_image_with_missing_or_outdated_packages_is_refused() {
     let (plain, own) = (image(&[]), image(&[cluster("1.29.4")]));
     let refused = |version, image: &ImageSet, facts: Facts| {
         planner::preflight::first_image_refusal(&cluster(version), &[("node1".into(), facts)].into(), image)
             .map(|(_, note)| note.code)
     };
-    let has = |version: &str| {
+    let with_containerd = |version: &str| {
         let query = FactQuery::command_output(vec!["containerd".into(), "--version".into()]);
         Facts {
             answers: [(query.key(), Fact::Printed(Ok(format!("containerd containerd.io v{version} 1f"))))].into(),
             ..Facts::default()
         }
     };
-    let taken = || Facts { owned: vec!["file:/etc/tmpfiles.d/quorate-containerd.conf".into()], ..has("1.7.2") };
-    assert_eq!(refused("1.29.4", &own, has("1.6.33")), None);
-    assert_eq!(refused("1.29.4", &plain, has("1.7.2")), None);
-    assert_eq!(refused("1.29.4", &own, taken()), None);
-    assert_eq!(refused("1.29.4", &own, has("1.7.2")).unwrap(), "kubernetes-containerd-newer");
-    assert_eq!(refused("1.29.4", &plain, taken()).unwrap(), "engines-lack");
+    let from_image =
+        || Facts { owned: vec!["file:/etc/tmpfiles.d/quorate-containerd.conf".into()], ..with_containerd("1.7.2") };
+    assert_eq!(refused("1.29.4", &own, with_containerd("1.6.33")), None);
+    assert_eq!(refused("1.29.4", &plain, with_containerd("1.7.2")), None);
+    assert_eq!(refused("1.29.4", &own, from_image()), None);
+    assert_eq!(refused("1.29.4", &own, with_containerd("1.7.2")).unwrap(), "kubernetes-containerd-newer");
+    assert_eq!(refused("1.29.4", &plain, from_image()).unwrap(), "engines-lack");
     assert_eq!(refused("1.32.3", &own, Facts::default()).unwrap(), "kubernetes-etcd-old");
 }

@@ -15,22 +15,22 @@ fn presets() -> impl Strategy<Value = Preset> {
 
 /// A fresh or fully deployed cluster, with random differences and unreachable hosts.
 fn worlds() -> impl Strategy<Value = World> {
-    let pieces = prop::collection::vec((any::<Index>(), any::<Index>(), 0..6_u8), 0..12);
-    (presets(), any::<bool>(), pieces, prop::collection::vec(any::<Index>(), 0..2)).prop_map(
-        |(preset, fresh, pieces, unreachable)| {
+    let edits = prop::collection::vec((any::<Index>(), any::<Index>(), 0..6_u8), 0..12);
+    (presets(), any::<bool>(), edits, prop::collection::vec(any::<Index>(), 0..2)).prop_map(
+        |(preset, fresh, edits, unreachable)| {
             let mut world = if fresh { World::fresh(preset) } else { World::settled(preset) };
             for index in unreachable {
                 let host = index.get(&world.cluster.hosts).name.clone();
                 world = world.without(host.as_str());
             }
             let hosts: Vec<_> = world.observed.keys().cloned().collect();
-            for (host, piece, kind) in pieces {
+            for (host, resource, kind) in edits {
                 if hosts.is_empty() {
                     break;
                 }
                 let list = world.observed.get_mut(host.get(&hosts)).unwrap();
-                let place = piece.index(list.len());
-                let observed = &mut list[place];
+                let position = resource.index(list.len());
+                let observed = &mut list[position];
                 observed.difference = difference(&observed.key, kind);
             }
             world
@@ -83,13 +83,13 @@ proptest! {
 
     /// `World::plan` also checks every plan's invariants.
     #[test]
-    fn a_plan_applied_to_its_own_result_is_empty(world in worlds()) {
+    fn replanning_after_apply_gives_an_empty_plan(world in worlds()) {
         let plan = world.plan();
         prop_assert_eq!(applied(world, &plan).lines(), Vec::<String>::new());
     }
 
     #[test]
-    fn all_that_differs_is_planned_and_nothing_else(world in worlds()) {
+    fn a_plan_contains_exactly_the_differing_resources(world in worlds()) {
         let plan = world.plan();
         let differing = differing(&world);
         let (mut units, rest): (BTreeSet<_>, BTreeSet<_>) = differing.into_iter().partition(|(_, k)| k.starts_with("unit:"));
@@ -115,7 +115,7 @@ proptest! {
     }
 
     #[test]
-    fn a_saved_plan_is_the_same_plan(world in worlds()) {
+    fn a_plan_round_trips_through_json(world in worlds()) {
         let plan = world.plan();
         let read: Plan = serde_json::from_str(&serde_json::to_string(&plan).unwrap()).unwrap();
         prop_assert_eq!(read, plan);

@@ -43,13 +43,13 @@ fn state(file: &str) -> ClusterState {
 
 /// Hosts that were deployed with the file `before`, as observed for the file `now`.
 fn after(before: &str, now: &str) -> World {
-    let (was, is): (Cluster, Cluster) = (model::parse(before).unwrap(), model::parse(now).unwrap());
-    let made = World::of(was.clone(), true);
-    let mut world = World::of(is, true);
+    let (old, new): (Cluster, Cluster) = (model::parse(before).unwrap(), model::parse(now).unwrap());
+    let deployed = World::of(old.clone(), true);
+    let mut world = World::of(new, true);
     for (name, facts) in &mut world.facts {
         let address = world.cluster.host(name).unwrap().address;
-        let Some(host) = was.hosts.iter().find(|h| h.address == address) else { continue };
-        facts.owned = made.observed[&host.name].iter().map(|o| o.key.clone()).collect();
+        let Some(host) = old.hosts.iter().find(|h| h.address == address) else { continue };
+        facts.owned = deployed.observed[&host.name].iter().map(|o| o.key.clone()).collect();
         facts.came_up = facts.owned.iter().filter_map(|k| k.strip_prefix("unit:")).map(str::to_owned).collect();
         facts.state = Some(state(before));
     }
@@ -90,8 +90,8 @@ fn a_file_that_omits_a_deployed_host_is_refused() {
     assert_eq!(all(&after(&both, THREE)), ["replacement-not-ended host=node1 successor=worker1"]);
     let mut recovers = after(&four, THREE);
     recovers.recover_with = Some("node1".into());
-    assert_eq!(all(&recovers), [""; 0], "the others are lost for good, by the operator's word");
-    assert_eq!(all(&after(THREE, &four)), [""; 0], "a host that keeps no data may come");
+    assert_eq!(all(&recovers), [""; 0], "the operator has declared the others lost");
+    assert_eq!(all(&after(THREE, &four)), [""; 0], "a stateless host may be added");
     // A host may be dropped from a cluster that never started.
     let mut world = after(&four, THREE);
     world.facts.values_mut().for_each(|f| f.came_up.clear());
@@ -102,9 +102,10 @@ fn a_file_that_omits_a_deployed_host_is_refused() {
 fn switching_engines_over_existing_data_is_refused() {
     let replicated = THREE.replace("galera: {}", "replication: {}");
     let mut world = after(THREE, &replicated);
-    let held = ReplicaFacts { foreign_schemas: vec!["platform".into(), "quorate".into()], ..ReplicaFacts::default() };
+    let with_data =
+        ReplicaFacts { foreign_schemas: vec!["platform".into(), "quorate".into()], ..ReplicaFacts::default() };
     for host in ["node1", "node2", "node3"] {
-        world = world.with_fact(host, &FactQuery::Replication, Fact::Replication(Box::new(held.clone())));
+        world = world.with_fact(host, &FactQuery::Replication, Fact::Replication(Box::new(with_data.clone())));
     }
     assert_eq!(all(&world), ["preflight-engine-exchanged now=replication was=galera"]);
     // An earlier version stored that file and applied half of it. Returning to the file that matches the data is
@@ -118,20 +119,20 @@ fn switching_engines_over_existing_data_is_refused() {
 }
 
 #[test]
-fn a_single_server_becomes_the_first_of_a_group() {
+fn a_single_server_may_be_converted_to_galera() {
     let single = model::preset(Preset::Single);
     let more = [2, 3]
         .map(|n| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [control, gateway, database] }}\n"));
     let three = single
         .replace("  endpoints:\n", &format!("{}  endpoints:\n", more.concat()))
         .replace("single: {}", "galera: {}");
-    let held = GaleraPosition {
+    let with_data = GaleraPosition {
         running: true,
         unit_active: true,
         foreign_schemas: vec!["platform".to_owned()],
         ..GaleraPosition::default()
     };
-    let mut world = after(single, &three).with_fact("node1", &FactQuery::Galera, Fact::Galera(held));
+    let mut world = after(single, &three).with_fact("node1", &FactQuery::Galera, Fact::Galera(with_data));
     for host in ["node2", "node3"] {
         world = world.with_fact(host, &FactQuery::Galera, Fact::Galera(GaleraPosition::default()));
     }
@@ -143,13 +144,13 @@ fn a_single_server_becomes_the_first_of_a_group() {
 
 #[test]
 fn removing_a_role_with_data_is_refused() {
-    let less = |host: &str, roles: &str, now: &str| {
+    let change_roles = |host: &str, roles: &str, now: &str| {
         let text = FIVE.replace(&format!("{host}, roles: [{roles}]"), &format!("{host}, roles: [{now}]"));
         assert_ne!(text, FIVE);
         text
     };
     // Two roles at once, so that the numbers of members stay odd.
-    let control = less("10.88.0.12", "control, gateway, balancer", "gateway, balancer").replace(
+    let control = change_roles("10.88.0.12", "control, gateway, balancer", "gateway, balancer").replace(
         "10.88.0.13, roles: [control, gateway, balancer, database]",
         "10.88.0.13, roles: [gateway, balancer, database]",
     );
@@ -200,11 +201,11 @@ fn restarts_when_taking_over(release: &str) -> BTreeSet<String> {
     for host in ["node1", "node2", "node3"] {
         let manifest: serde_json::Value =
             serde_json::from_str(&recorded(release, &format!("{host}.manifest"))).unwrap();
-        let words = |value: &serde_json::Value| value.as_str().unwrap().to_owned();
+        let text = |value: &serde_json::Value| value.as_str().unwrap().to_owned();
         let facts = world.facts.get_mut(&host.into()).unwrap();
-        facts.cluster = Some(words(&manifest["cluster"]));
-        facts.owned = manifest["entries"].as_array().unwrap().iter().map(|e| words(&e["key"])).collect();
-        facts.came_up = manifest["came_up"].as_array().unwrap().iter().map(words).collect();
+        facts.cluster = Some(text(&manifest["cluster"]));
+        facts.owned = manifest["entries"].as_array().unwrap().iter().map(|e| text(&e["key"])).collect();
+        facts.came_up = manifest["came_up"].as_array().unwrap().iter().map(text).collect();
         facts.state = Some(state.clone());
     }
     assert_eq!(all(&world), [""; 0]);
@@ -216,20 +217,20 @@ fn restarts_when_taking_over(release: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn a_cluster_of_the_first_format_is_taken_over() {
+fn upgrading_from_format_1_restarts_only_the_expected_units() {
     // etcd and MariaDB have new settings, and Quorate's daemons a new binary. keepalived keeps running.
-    let reasoned = [
+    let expected = [
         "unit:etcd.service",
         "unit:mariadb.service",
         "unit:quorate-agent.service",
         "unit:quorate-galera-recover.service",
         "unit:quorate-watchdog.service",
     ];
-    assert_eq!(restarts_when_taking_over("format-1"), reasoned.map(String::from).into());
+    assert_eq!(restarts_when_taking_over("format-1"), expected.map(String::from).into());
 }
 
 #[test]
-fn a_cluster_of_dba2f92f_is_taken_over() {
+fn upgrading_from_dba2f92f_keeps_balancers_and_services_running() {
     let restarts = restarts_when_taking_over("dba2f92f");
     assert!(restarts.contains("unit:quorate-agent.service"), "{restarts:?}");
     for unit in ["keepalived", "haproxy", "quorate-gateway", "quorate-service-web"] {
@@ -282,8 +283,8 @@ fn settings_are_written_with_the_restart_of_each_host() {
         let world =
             ["node1", "node2", "node3"].iter().fold(world, |w, host| w.with(host, FILE, wire::Difference::Missing));
         let steps = world.plan().steps;
-        let turn = |step: &planner::Step| step.component == id && step.disturbs && step.changes[0].key == FILE;
-        assert!(steps.len() == 3 && steps.iter().all(turn), "{:#?}", world.lines());
+        let is_rolling = |step: &planner::Step| step.component == id && step.disturbs && step.changes[0].key == FILE;
+        assert!(steps.len() == 3 && steps.iter().all(is_rolling), "{:#?}", world.lines());
         assert!(steps.windows(2).all(|pair| pair[1].needs.contains(&pair[0].id)));
     }
 }
@@ -294,8 +295,8 @@ fn remarked(world: &World, code: &str) -> Vec<String> {
 
 #[test]
 fn all_old_addresses_are_announced_after_an_unfinished_change() {
-    let at = |address: &str| THREE.replace("10.88.0.100", address);
-    let mut world = after(&at("10.88.0.102"), &at("10.88.0.103"));
+    let with_vip = |address: &str| THREE.replace("10.88.0.100", address);
+    let mut world = after(&with_vip("10.88.0.102"), &with_vip("10.88.0.103"));
     world.facts.values_mut().filter_map(|f| f.state.as_mut()).for_each(|s| s.previous = Some(THREE.to_owned()));
     let moves = |from| format!("plan-address-moves endpoint=platform from=10.88.0.{from} overlap=yes to=10.88.0.103");
     assert_eq!(remarked(&world, "plan-address-moves"), [moves(102), moves(100)]);
@@ -304,7 +305,7 @@ fn all_old_addresses_are_announced_after_an_unfinished_change() {
 }
 
 #[test]
-fn two_endpoints_do_not_swap_their_addresses_at_once() {
+fn swapping_the_vips_of_two_endpoints_is_refused() {
     let swapped = THREE.replace("10.88.0.100", "@").replace("10.88.0.101", "10.88.0.100").replace('@', "10.88.0.101");
     assert_eq!(all(&after(THREE, &swapped)), ["vip-changes-hands from=platform to=database vip=10.88.0.100"]);
 }

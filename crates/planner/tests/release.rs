@@ -21,7 +21,7 @@ fn the_release_follows_all_other_steps_and_carries_no_secret() {
 }
 
 #[test]
-fn any_control_host_runs_it_and_other_workflows_omit_it() {
+fn the_release_step_runs_on_any_control_host_and_needs_install_inputs() {
     let releases = |world: World| {
         let ids = world.plan().steps.into_iter().map(|step| step.id);
         ids.filter(|id| id.starts_with("release/") && id.ends_with("/once")).collect::<Vec<_>>()

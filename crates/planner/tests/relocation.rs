@@ -1,4 +1,4 @@
-//! Which hosts a file moves, what is refused, and the order of the steps.
+//! Changes of host names and addresses: their detection, refusals and step order.
 
 use crate::common;
 
@@ -19,7 +19,7 @@ fn edited(preset: Preset, edits: &[(&str, &str)]) -> Cluster {
 }
 
 #[test]
-fn only_names_and_addresses_may_change() {
+fn a_relocation_may_change_only_names_and_addresses() {
     use Preset::{Kubernetes, ThreeNode};
     let subnet = ("10.88.0.", "10.99.8.");
     let cases = [
@@ -45,7 +45,7 @@ fn only_names_and_addresses_may_change() {
 }
 
 #[test]
-fn free_text_may_follow_only_the_addresses_that_move() {
+fn addresses_in_free_text_may_change_only_to_their_new_values() {
     let additions = [
         (
             "        env:\n",
@@ -121,7 +121,7 @@ fn a_rename_stops_only_that_host() {
 }
 
 #[test]
-fn etcd_needs_a_majority() {
+fn a_relocation_needs_an_etcd_quorum() {
     let world = deployed(&[("10.88.0.", "10.99.7.")]).without("node3");
     assert!(steps(&world).unwrap().steps.iter().all(|step| step.host.as_str() != "node3"));
     assert_eq!(steps(&world.without("node2")).unwrap_err().code, "relocation-no-quorum");
@@ -129,9 +129,9 @@ fn etcd_needs_a_majority() {
 
 #[test]
 fn a_moved_host_must_be_the_same_machine_at_its_new_address() {
-    let refused = |world: &World, without: &[HostName]| -> Vec<String> {
+    let refused = |world: &World, skipped: &[HostName]| -> Vec<String> {
         let moves = moves(&common::cluster(Preset::ThreeNode), &world.cluster);
-        let findings = preflight::relocation_refusals(&world.cluster, &world.facts, &moves, without);
+        let findings = preflight::relocation_refusals(&world.cluster, &world.facts, &moves, skipped);
         findings.into_iter().map(|finding| finding.note.code).filter(|code| code.starts_with("relocation-")).collect()
     };
     let (world, node3) = (deployed(&[("10.88.0.13", "10.88.0.23")]), HostName::from("node3"));

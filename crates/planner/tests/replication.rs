@@ -73,8 +73,8 @@ fn foreign_data_blocks_the_bootstrap() {
 
 #[test]
 fn data_of_a_destroyed_cluster_gets_the_new_passwords() {
-    let there = ReplicaFacts { data: true, ..ReplicaFacts::default() };
-    let plan = HOSTS.into_iter().fold(world(false), |world, host| with_replica(world, host, there.clone())).plan();
+    let with_data = ReplicaFacts { data: true, ..ReplicaFacts::default() };
+    let plan = HOSTS.into_iter().fold(world(false), |world, host| with_replica(world, host, with_data.clone())).plan();
     assert_eq!((initial_members(&plan), blocked(&plan)), (vec![], vec![]));
     assert!(plan.step("replication/node1/once").is_some());
 }
@@ -102,9 +102,9 @@ fn recovery_compares_the_logs_of_all_members() {
         ReplicaFacts { data: true, agent: Some(agent), ..ReplicaFacts::default() }
     };
     let down = |log| ReplicaFacts { log, agent: Some(Status { coordinated: true, ..Status::default() }), ..up("") };
-    let recovers = |lost_its_lead| {
+    let recovers = |demoted| {
         let mut world = with_replica(world(true), "node1", up("0-7-230"));
-        world = with_replica(world, "node2", lost_its_lead).with("node2", UNIT, stopped());
+        world = with_replica(world, "node2", demoted).with("node2", UNIT, stopped());
         world = with_replica(world, "node3", up("0-7-228"));
         world.recover_with = Some("node1".into());
         world.plan()
@@ -128,7 +128,7 @@ fn recovery_compares_the_logs_of_all_members() {
 #[test]
 fn a_known_database_is_never_bootstrapped_again() {
     assert_eq!(world(true).plan().steps, []);
-    // A host that lost its data, or a new one: its agent copies them.
+    // A host that lost its data, or a new one: its agent copies the data.
     let plan = with_replica(world(true), "node3", ReplicaFacts::default()).with("node3", UNIT, stopped()).plan();
     assert_eq!(initial_members(&plan), [""; 0]);
     assert_eq!(
@@ -154,6 +154,6 @@ fn the_primary_is_restarted_last() {
         let plan = world.plan();
         let restarts: Vec<_> = plan.steps.iter().filter(|s| s.component == "replication").collect();
         assert_eq!(restarts.iter().map(|s| s.host.as_str()).collect::<Vec<_>>(), order);
-        assert!(restarts.iter().all(|s| s.disturbs), "each asks the guard, and waits for its turn");
+        assert!(restarts.iter().all(|s| s.disturbs), "each restart is guarded and sequential");
     }
 }

@@ -31,25 +31,25 @@ fn a_cluster_in_the_desired_state_has_an_empty_plan() {
 }
 
 #[test]
-fn a_fresh_cluster_does_everything_everywhere() {
+fn a_fresh_cluster_configures_and_starts_every_component_on_every_host() {
     let plan = World::fresh(Preset::ThreeNode).plan();
-    let of = |host: &str, stage| -> Vec<&str> {
+    let components_in = |host: &str, stage| -> Vec<&str> {
         let steps = plan.steps.iter().filter(|s| s.host.as_str() == host && s.stage == stage);
         steps.map(|s| s.component.as_str()).collect()
     };
     for host in ["node1", "node2", "node3"] {
         // Identity comes first, because any other component may need a certificate.
         let all = ["identity", "names", "kernel", "etcd", "galera", "agent", "balancer", "gateway", "vip"];
-        assert_eq!(of(host, Stage::Configure), all, "{host}");
-        assert_eq!(of(host, Stage::Run), all[3..], "{host}");
+        assert_eq!(components_in(host, Stage::Configure), all, "{host}");
+        assert_eq!(components_in(host, Stage::Run), all[3..], "{host}");
     }
     let once: Vec<_> = plan.steps.iter().filter(|s| s.stage == Stage::Once).map(|s| s.component.as_str()).collect();
-    assert_eq!(once, ["galera"], "state that exists once is made through one host");
+    assert_eq!(once, ["galera"], "cluster-wide state is created through one host");
     assert!(plan.steps.iter().all(|s| s.blocked.is_none() && !s.disturbs), "nothing serves yet");
 }
 
 #[test]
-fn the_order_of_a_fresh_cluster() {
+fn steps_of_a_fresh_cluster_follow_their_dependencies() {
     let plan = World::fresh(Preset::ThreeNode).plan();
     assert_eq!(needs(&plan, "identity/node2/configure"), [""; 0]);
     assert_eq!(needs(&plan, "etcd/node2/configure"), ["identity/node2/configure"]);
@@ -87,9 +87,8 @@ fn the_order_of_a_fresh_cluster() {
     }
 }
 
-/// All members of both groups start together once all are configured: none may wait for another's start.
 #[test]
-fn every_member_bootstraps() {
+fn initial_etcd_and_galera_members_bootstrap_in_parallel() {
     let plan = World::fresh(Preset::FiveNode).plan();
     let flagged = |component: &str| -> Vec<String> {
         let steps = plan.steps.iter().filter(|s| s.component == component);
@@ -100,8 +99,8 @@ fn every_member_bootstraps() {
     assert_eq!(flagged("etcd"), ["node1", "node2", "node3"]);
     assert_eq!(flagged("galera"), ["node3", "node4", "node5"]);
     for step in plan.steps.iter().filter(|s| s.stage == Stage::Run) {
-        let in_a_row = |n: &String| !n.contains(step.host.as_str()) && n.ends_with("/run");
-        assert!(!step.needs.iter().any(in_a_row), "{}", line(step));
+        let is_other_start = |n: &String| !n.contains(step.host.as_str()) && n.ends_with("/run");
+        assert!(!step.needs.iter().any(is_other_start), "{}", line(step));
     }
     assert_eq!(needs(&plan, "galera/node3/once"), ["galera/node3/run"]);
 }
@@ -256,7 +255,7 @@ fn a_restart_is_disruptive_and_a_start_is_not() {
 }
 
 #[test]
-fn the_member_that_clients_are_connected_to_restarts_last() {
+fn the_galera_writer_restarts_last() {
     let mut world = World::settled(Preset::ThreeNode);
     let position = GaleraPosition { writer: Some("node1".to_owned()), ..primary() };
     for host in ["node1", "node2", "node3"] {
@@ -269,7 +268,7 @@ fn the_member_that_clients_are_connected_to_restarts_last() {
     let note = wire::Note::new("plan-connections-end").with("host", "node1").with("step", "galera/node1/run");
     assert_eq!(plan.remarks, [note]);
     let without = Selection { except: vec!["node1".to_owned()], ..Selection::default() };
-    assert_eq!(select(plan, &without).remarks, [], "what is not done is not announced");
+    assert_eq!(select(plan, &without).remarks, [], "excluded steps have no remarks");
 }
 
 #[test]
@@ -368,12 +367,12 @@ fn after_a_power_cut_the_most_advanced_member_bootstraps() {
         ]
     );
     let blocked: Vec<_> = world.without("node1").plan().steps.into_iter().filter_map(|s| s.blocked).collect();
-    assert_eq!(blocked.len(), 2, "the one that was not reached may know more");
+    assert_eq!(blocked.len(), 2, "the unreachable member may have newer data");
 }
 
 /// An arbitrator that is connected while the members bootstrap their group would block them.
 #[test]
-fn an_arbitrator_comes_after_its_members() {
+fn the_arbitrator_starts_after_the_galera_members() {
     let cluster = model::parse(include_str!("../../../examples/galera-arbitrator.yaml")).unwrap();
     let plan = World::of(cluster.clone(), false).plan();
     let needed = needs(&plan, "arbitrator/node3/run");
@@ -398,9 +397,9 @@ fn with_an_empty_member_the_operator_must_choose_the_bootstrap_host() {
     assert_eq!(blocked(&world), vec!["galera-recover-with-unfit host=node2"; 3]);
     world.recover_with = Some("node3".into());
     // Galera had discarded this member's data for a state transfer that did not complete.
-    let given_up = GaleraPosition { given_up: true, formed: true, ..GaleraPosition::default() };
-    let half = world.clone().with_fact("node3", &FactQuery::Galera, Fact::Galera(given_up));
-    assert_eq!(blocked(&half), vec!["galera-recover-with-unfit host=node3"; 3]);
+    let discarded = GaleraPosition { given_up: true, formed: true, ..GaleraPosition::default() };
+    let interrupted = world.clone().with_fact("node3", &FactQuery::Galera, Fact::Galera(discarded));
+    assert_eq!(blocked(&interrupted), vec!["galera-recover-with-unfit host=node3"; 3]);
     let world = world.without("node1");
     let start = "Start unit:mariadb.service (drift)";
     assert_eq!(
@@ -431,8 +430,8 @@ fn engines_that_the_distribution_has_started_bootstrap_too() {
             "{}",
             line(run)
         );
-        let in_a_row = |n: &String| !n.contains(host) && n.ends_with("/run");
-        assert!(!run.disturbs && !run.needs.iter().any(in_a_row), "founders must not wait in a row");
+        let is_other_start = |n: &String| !n.contains(host) && n.ends_with("/run");
+        assert!(!run.disturbs && !run.needs.iter().any(is_other_start), "initial members must start in parallel");
     }
     let seeded = plan.steps.iter().filter(|s| s.component == "galera" && line(s).contains("[galeraSeed:")).count();
     assert_eq!(seeded, 3);
@@ -496,8 +495,8 @@ fn a_selection_keeps_the_rolling_order() {
     for host in ["node1", "node2", "node3"] {
         world = world.with(host, ETCD_ENV, edited());
     }
-    let only = |words: &[&str], numbers: &[(usize, usize)]| {
-        let only = words.iter().map(|w| (*w).to_owned()).collect();
+    let only = |names: &[&str], numbers: &[(usize, usize)]| {
+        let only = names.iter().map(|w| (*w).to_owned()).collect();
         let plan = select(world.plan(), &Selection { only, numbers: numbers.to_vec(), ..Selection::default() });
         assert_eq!(planner::check::check(&plan), []);
         plan.steps.iter().map(line).collect::<Vec<_>>()
@@ -544,7 +543,7 @@ fn certificates_are_issued_after_the_clock_is_set() {
 }
 
 #[test]
-fn no_time_service_is_removed_for_chrony() {
+fn a_conflicting_time_service_is_refused_instead_of_removed() {
     let mut cluster = common::cluster(Preset::ThreeNode);
     cluster.time = Some(model::Time { servers: vec![] });
     let time = components::by_id(components::TIME).unwrap();

@@ -27,7 +27,7 @@ fn a_rolling_restart_leaves_no_tolerance_for_a_while() {
         ["plan-tolerance after=1 before=1 capability=coordination during=0 hosts=node2"]
     );
     assert_eq!(notes(&three().with("node1", "unit:nginx.service", pending_effect("reload"))), [""; 0]);
-    assert_eq!(notes(&three().with("node1", MARIADB, stopped())), [""; 0], "a start costs nothing");
+    assert_eq!(notes(&three().with("node1", MARIADB, stopped())), [""; 0], "a start does not lower the tolerance");
 }
 
 #[test]
@@ -60,7 +60,7 @@ fn tolerance_drops_if_a_host_leaves_before_its_successor_joins() {
         database.to_string(),
         "plan-tolerance-replaced after=1 before=1 capability=database during=0 host=node3"
     );
-    assert_eq!(notes(&[&leaving]), [], "one that is lost has cost it already");
+    assert_eq!(notes(&[&leaving]), [], "a lost host has already lowered the tolerance");
 }
 
 #[test]

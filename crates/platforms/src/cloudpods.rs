@@ -23,7 +23,7 @@ pub(super) fn on_k3s(platform: Platform) -> bool {
     release(platform).is_none_or(|release| release > (SHELL_SCRIPT_SINCE, 7))
 }
 
-/// Without a patch number, the newest release of the minor version.
+/// The platform's version and patch number. A missing patch number means the newest.
 fn release(platform: Platform) -> Option<((u32, u32), u32)> {
     Some((platform.version?, platform.patch.unwrap_or(u32::MAX)))
 }
@@ -57,7 +57,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         return Err(Note::new("handover-cloudpods-endpoint").with("endpoint", &endpoint.name));
     }
     // If the platform does not own the address, something else routes to the masters, and ocboot starts no keepalived.
-    let moves = match &endpoint.kind {
+    let owns_vip = match &endpoint.kind {
         EndpointKind::Vip(vip) if endpoint.address_by == Owner::Platform && vip.address.is_ipv6() => {
             return Err(Note::new("handover-cloudpods-ipv6").with("vip", vip.address));
         }
@@ -68,11 +68,12 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         _ => false,
     };
     let database = site.login(ACCOUNT)?;
-    let computes = |host: &Host| host.roles.contains(&Role::Compute);
+    let is_compute = |host: &Host| host.roles.contains(&Role::Compute);
     let node = |host: &Host| {
-        let interface = site.at(host).and_then(|at| Some(at.interface()?.to_owned())).filter(|name| name != "br0");
+        let interface =
+            site.at(host).and_then(|host_facts| Some(host_facts.interface()?.to_owned())).filter(|name| name != "br0");
         let networks =
-            interface.filter(|_| computes(host)).map(|name| yaml_string(format!("{name}/br0/{}", host.address)));
+            interface.filter(|_| is_compute(host)).map(|name| yaml_string(format!("{name}/br0/{}", host.address)));
         let database = cluster.database_members().iter().any(|member| member.name == host.name);
         context! { address => yaml_string(host.address), user => yaml_string(&host.ssh.user), port => host.ssh.port, networks, database }
     };
@@ -80,7 +81,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     if masters.len() == 1 {
         return Err(Note::new("handover-cloudpods-two"));
     }
-    if masters.iter().any(|host| computes(host)) && !masters.iter().all(|host| computes(host)) {
+    if masters.iter().any(|host| is_compute(host)) && !masters.iter().all(|host| is_compute(host)) {
         return Err(Note::new("handover-cloudpods-masters").with("first", &primary.name));
     }
     let workers = cluster.with_role(Role::Compute).into_iter().filter(|host| !host.roles.contains(&Role::Control));
@@ -89,10 +90,10 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         include_str!("ocboot.yml.j2"),
         context! {
             cluster => cluster.name.as_str(), version => yaml_string(&version),
-            endpoint => yaml_string(site.address(endpoint)), moves => moves.to_string(), minio => (!masters.is_empty()).to_string(),
-            primary => node(primary), primary_computes => computes(primary).to_string(),
+            endpoint => yaml_string(site.address(endpoint)), moves => owns_vip.to_string(), minio => (!masters.is_empty()).to_string(),
+            primary => node(primary), primary_computes => is_compute(primary).to_string(),
             masters => masters.iter().map(|host| node(host)).collect::<Vec<_>>(),
-            masters_compute => masters.iter().any(|host| computes(host)).to_string(),
+            masters_compute => masters.iter().any(|host| is_compute(host)).to_string(),
             workers => workers.iter().map(|host| node(host)).collect::<Vec<_>>(),
             db_host => yaml_string(&database.host), db_port => yaml_string(database.port), db_user => yaml_string(database.user),
             ranges => ranges::alternative_to(ranges::OCBOOT, cluster),
@@ -104,15 +105,15 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let mut steps: Vec<_> = quoting_warning(&database).into_iter().collect();
     // CP-8. This cannot be checked from a host.
     steps.push(Note::new("handover-cloudpods-virtual"));
-    // ocboot has two lines of tags, and in 3.11 only the `master-` line installs k3s.
+    // ocboot has two series of Git tags. In 3.11, only those with the `master-` prefix install k3s.
     let download = Note::new("handover-cloudpods").with("line", if k3s { "master" } else { "plain" });
     steps.push(download.with("version", version).with("host", &primary.name).with("lines", install));
-    if k3s && !moves && site.address(endpoint) != primary.address.to_string() {
+    if k3s && !owns_vip && site.address(endpoint) != primary.address.to_string() {
         steps.push(Note::new("handover-cloudpods-name").with("address", site.address(endpoint)));
     }
     steps.extend(k3s.then(|| Note::new("handover-cloudpods-token")));
     steps.extend(cluster.time.is_some().then(|| Note::new("handover-cloudpods-time")));
-    if cluster.hosts.iter().any(computes) {
+    if cluster.hosts.iter().any(is_compute) {
         steps.push(Note::new("handover-cloudpods-bridge"));
     }
     steps.push(Note::new("handover-cloudpods-after").with("address", site.address(endpoint)));

@@ -55,7 +55,7 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
         "project-add-user system admin admin",
     ];
     let admin =
-        climc.map(|words| format!("{kubectl} exec deployment/default-cloudpods-climc -- climc {words}")).join("\n");
+        climc.map(|args| format!("{kubectl} exec deployment/default-cloudpods-climc -- climc {args}")).join("\n");
     let steps = [
         Note::new("handover-chart-ready").with("host", &installer_host(cluster)?.name).with("version", version),
         etcd_step(cluster),

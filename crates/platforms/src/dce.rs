@@ -49,9 +49,9 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
         .filter(|host| is_node(cluster, host))
         .partition(|host| host.roles.contains(&Role::Control));
     let nodes = |hosts: &[&Host]| hosts.iter().map(|host| node(host)).collect::<Vec<_>>();
-    let file = |host: &Host, known_as: String, also: String| {
+    let file = |host: &Host, registry_name: String, alias: String| {
         let values = context! {
-            cluster => yaml_string(&cluster.name), host => host.name.as_str(), known_as => yaml_string(known_as), also => yaml_string(also),
+            cluster => yaml_string(&cluster.name), host => host.name.as_str(), known_as => yaml_string(registry_name), also => yaml_string(alias),
             images, charts, files, console, balancer => balancer.clone(), masters => nodes(&masters), workers => nodes(&workers),
             ranges => ranges::alternative_to(ranges::DCE, cluster),
             directory => yaml_string(&offline.directory), iso => yaml_string(&offline.iso), packages => yaml_string(&offline.packages),
@@ -72,7 +72,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
     if let Some(standby) = pair.get(1) {
         files.push((STANDBY_FILE, file(standby, standby.address.to_string(), name.clone())));
         let (iso, packages) = (shell::quote(&offline.iso), shell::quote(&offline.packages));
-        let sum = format!(
+        let checksum = format!(
             "find {directory} {iso} {packages} -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum"
         );
         steps.insert(
@@ -80,11 +80,11 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
             Note::new("handover-dce-copy")
                 .with("host", &primary.name)
                 .with("standby", &standby.name)
-                .with("lines", sum),
+                .with("lines", checksum),
         );
         // Without this list of steps, the installer would install the cluster a second time.
-        let only = format!("{} -j 1,2,3,4,5", install(STANDBY_FILE));
-        steps.push(Note::new("handover-dce-standby").with("host", &standby.name).with("lines", only));
+        let standby_install = format!("{} -j 1,2,3,4,5", install(STANDBY_FILE));
+        steps.push(Note::new("handover-dce-standby").with("host", &standby.name).with("lines", standby_install));
         upgrades += &format!("\n{} -u tinder", install(STANDBY_FILE));
     }
     steps.push(Note::new("handover-dce-upgrade").with("host", &primary.name).with("lines", upgrades));

@@ -19,8 +19,8 @@ pub fn prepare(catalog: Catalog, site: Site<'_>, file: &str) -> Result<Handover,
     let mut obstacles = ports::port_conflicts(catalog, site.cluster);
     match for_installer(site) {
         Ok(mut handover) if obstacles.is_empty() => {
-            let closed = (site.cluster.firewall == Firewall::Managed).then(|| Note::new("handover-firewall"));
-            handover.steps.splice(..0, logins_missing(site, file).into_iter().chain(closed));
+            let firewall_step = (site.cluster.firewall == Firewall::Managed).then(|| Note::new("handover-firewall"));
+            handover.steps.splice(..0, logins_missing(site, file).into_iter().chain(firewall_step));
             return Ok(handover);
         }
         Ok(_) => {}
@@ -57,7 +57,7 @@ pub(super) fn missing_setting(catalog: Catalog, cluster: &Cluster) -> Option<Not
 /// Queries in addition to preflight: whether the installer host can log in to the nodes (CP-11).
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let runs_installer = installer_host(cluster).is_ok_and(|first| first.name == host.name);
-    if runs_installer { ssh_targets(cluster).map(|to| login(cluster, to).into()).collect() } else { vec![] }
+    if runs_installer { ssh_targets(cluster).map(|target| login(cluster, target).into()).collect() } else { vec![] }
 }
 
 /// The hosts that the installer logs in to. Rancher's servers are started manually, and Helm needs only the API.
@@ -72,40 +72,41 @@ fn destination(host: &Host) -> String {
 }
 
 fn login(cluster: &Cluster, host: &Host) -> Query<Output> {
-    let (port, to) = (host.ssh.port.to_string(), destination(host));
+    let (port, target) = (host.ssh.port.to_string(), destination(host));
     // ocboot uses any key that ssh finds; the other installers use `SSH_KEY`.
     let one_key = cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Cloudpods);
     // With `-i`, ssh would fall back to its default keys if this one is missing.
     let file = format!("IdentityFile={SSH_KEY}");
     let key = ["-F", "/dev/null", "-o", &file, "-o", "IdentitiesOnly=yes"].into_iter().filter(|_| one_key);
-    let rest = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=3", "-p", &port, "--", &to, "true"];
+    let rest = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=3", "-p", &port, "--", &target, "true"];
     query::printed(["ssh"].into_iter().chain(key).chain(rest).map(str::to_owned).collect(), None)
 }
 
 fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
     let first = installer_host(site.cluster).ok()?;
-    let refused =
-        |host: &&Host| site.at(first).is_some_and(|at| at.fact(&login(site.cluster, host)).is_some_and(Result::is_err));
-    let on = |host: &Host| format!("quorate exec -f {} {} --", shell::quote(file), host.name);
-    let there = on(first);
+    let refused = |host: &&Host| {
+        site.at(first).is_some_and(|host_facts| host_facts.fact(&login(site.cluster, host)).is_some_and(Result::is_err))
+    };
+    let exec_on = |host: &Host| format!("quorate exec -f {} {} --", shell::quote(file), host.name);
+    let on_installer = exec_on(first);
     // Uses `quorate exec`, because the hosts may refuse passwords and Quorate has pinned their host keys. Without
     // `/dev/null`, a command would consume the lines pasted after it.
-    let admit = |host: &Host| {
-        let (here, user) = (on(host), shell::quote(&host.ssh.user));
-        let known = if host.ssh.port == 22 {
+    let authorize = |host: &Host| {
+        let (on_node, user) = (exec_on(host), shell::quote(&host.ssh.user));
+        let known_hosts_name = if host.ssh.port == 22 {
             host.address.to_string()
         } else {
             format!("[{}]:{}", host.address, host.ssh.port)
         };
         format!(
-            "{there} cat {SSH_KEY}.pub </dev/null | {here} runuser -u {user} -- sh -c 'umask 077; mkdir -p ~/.ssh; (echo; cat) >> ~/.ssh/authorized_keys'\n\
-             {here} 'sed \"s/^/{known} /\" /etc/ssh/ssh_host_*_key.pub' </dev/null | {there} 'cat >> /root/.ssh/known_hosts'"
+            "{on_installer} cat {SSH_KEY}.pub </dev/null | {on_node} runuser -u {user} -- sh -c 'umask 077; mkdir -p ~/.ssh; (echo; cat) >> ~/.ssh/authorized_keys'\n\
+             {on_node} 'sed \"s/^/{known_hosts_name} /\" /etc/ssh/ssh_host_*_key.pub' </dev/null | {on_installer} 'cat >> /root/.ssh/known_hosts'"
         )
     };
-    let admitted: Vec<_> = ssh_targets(site.cluster).filter(refused).map(admit).collect();
+    let commands: Vec<_> = ssh_targets(site.cluster).filter(refused).map(authorize).collect();
     let lines = format!(
-        "{there} 'test -e {SSH_KEY} || ssh-keygen -q -t rsa -N \"\" -f {SSH_KEY}' </dev/null\n{}",
-        admitted.join("\n")
+        "{on_installer} 'test -e {SSH_KEY} || ssh-keygen -q -t rsa -N \"\" -f {SSH_KEY}' </dev/null\n{}",
+        commands.join("\n")
     );
-    (!admitted.is_empty()).then(|| Note::new("handover-logins").with("host", &first.name).with("lines", lines))
+    (!commands.is_empty()).then(|| Note::new("handover-logins").with("host", &first.name).with("lines", lines))
 }

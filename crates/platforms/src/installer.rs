@@ -44,11 +44,11 @@ pub(super) fn is_node(cluster: &Cluster, host: &Host) -> bool {
 
 /// The host on which the installer runs.
 pub(super) fn installer_host(cluster: &Cluster) -> Result<&Host, Note> {
-    let (role, lacks) = match cluster.platform.map(|platform| platform.kind) {
+    let (role, error_code) = match cluster.platform.map(|platform| platform.kind) {
         Some(PlatformKind::Dce) => (Role::Bootstrap, "handover-dce-hosts"),
         _ => (Role::Control, "handover-no-platform"),
     };
-    cluster.hosts.iter().find(|host| host.roles.contains(&role)).ok_or_else(|| Note::new(lacks))
+    cluster.hosts.iter().find(|host| host.roles.contains(&role)).ok_or_else(|| Note::new(error_code))
 }
 
 pub(super) fn serves(catalog: Catalog, endpoint: &Endpoint, host: &Host) -> bool {
@@ -71,7 +71,7 @@ pub fn served_endpoints<'c>(
     cluster: &'c Cluster,
     host: &'c Host,
 ) -> impl Iterator<Item = &'c Endpoint> {
-    // ocboot starts keepalived on every master, so all are probed. Only those that the file names count for failure
+    // ocboot starts keepalived on every master, so all are probed. Only those listed in the file count for failure
     // tolerance.
     let cloudpods = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Cloudpods);
     let master = cloudpods && host.roles.contains(&Role::Control);

@@ -8,8 +8,8 @@
 //!
 //! 1. Add a variant to [`PlatformKind`] and to its `ALL`.
 //! 2. Add a module and a template for the installer's configuration here, and call it from `handover.rs`.
-//! 3. Extend `installer.rs` (installer host and nodes), `ports.rs` (ports), `prerequisites.rs` (other prerequisites), `ranges.rs`
-//!    (default networks), `inspection/pages.rs` (health checks), `placement/scope.rs` (namespaces) and
+//! 3. Extend `installer.rs` (installer host and nodes), `ports.rs` (ports), `prerequisites.rs` (other prerequisites),
+//!    `ranges.rs` (default networks), `inspection/pages.rs` (health checks), `placement/scope.rs` (namespaces) and
 //!    `components/src/database/external/version.rs` (accepted databases).
 //! 4. Add cases to `components/tests/handover.rs`.
 //! 5. If it has a Helm chart, implement [`release::Definition`], list it in `release/mod.rs`, and add a preset.
@@ -98,8 +98,8 @@ impl Preflight for Platform {
         preflight::queries(cluster)
     }
 
-    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        preflight::findings(self.0, at)
+    fn host_findings(&self, host_facts: HostFacts<'_>) -> Vec<Finding> {
+        preflight::findings(self.0, host_facts)
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
@@ -122,18 +122,18 @@ impl FailureModel for Platform {
 
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
         let Some(platform) = cluster.platform.filter(|_| cluster.kubernetes.is_none()) else { return vec![] };
-        let mut lower = Vec::new();
+        let mut dependencies = Vec::new();
         // Users connect through the gateways, unless the control plane has its own endpoint.
         if cluster.endpoint(model::CONTROL).is_none() {
-            lower.push(Capability::Ingress);
+            dependencies.push(Capability::Ingress);
         }
         if platform.uses_database() {
-            lower.push(Capability::Database);
+            dependencies.push(Capability::Database);
         }
         if platform.kind.uses_etcd() && !platform.has_installer() {
-            lower.push(Capability::Coordination);
+            dependencies.push(Capability::Coordination);
         }
-        lower.into_iter().map(|l| (Capability::Control, l)).collect()
+        dependencies.into_iter().map(|l| (Capability::Control, l)).collect()
     }
 }
 
@@ -154,8 +154,8 @@ impl Preflight for Compute {
         preflight::queries(cluster)
     }
 
-    fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        if at.host.roles.contains(&Role::Control) { vec![] } else { preflight::findings(self.0, at) }
+    fn host_findings(&self, host_facts: HostFacts<'_>) -> Vec<Finding> {
+        if host_facts.host.roles.contains(&Role::Control) { vec![] } else { preflight::findings(self.0, host_facts) }
     }
 }
 

@@ -35,7 +35,7 @@ fn listener_probes(catalog: Catalog, cluster: &Cluster, host: &Host, notes: bool
         .collect()
 }
 
-/// Whether the host holds the virtual IPs that the platform moves itself.
+/// Probes of whether the host holds the virtual IPs that the platform manages.
 fn holder_probes(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Probe> {
     let holds = |endpoint: &Endpoint| match &endpoint.kind {
         EndpointKind::Vip(vip) if endpoint.address_by == Owner::Platform => Some(Probe {
@@ -70,13 +70,13 @@ impl Component for Listeners {
 impl FailureModel for Listeners {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         // If Quorate manages the virtual IP, its rule already covers the listeners.
-        let moved = |e: &&Endpoint| matches!(e.kind, EndpointKind::Vip(_)) && e.address_by == Owner::Quorate;
+        let is_managed_vip = |e: &&Endpoint| matches!(e.kind, EndpointKind::Vip(_)) && e.address_by == Owner::Quorate;
         let rule = |endpoint: &Endpoint| {
             let up: Vec<_> =
                 cluster.hosts.iter().filter(|h| serves(self.0, endpoint, h)).map(|h| Rule::up(ID, &h.name)).collect();
             (!up.is_empty()).then(|| (self.0.endpoint_capability(endpoint), Rule::Any(up)))
         };
-        cluster.left_to_platform().filter(|e| !moved(e)).filter_map(rule).collect()
+        cluster.left_to_platform().filter(|e| !is_managed_vip(e)).filter_map(rule).collect()
     }
 }
 
@@ -92,25 +92,26 @@ impl Monitoring for Listeners {
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // The platform needs its address in order to start, so a host may hold it even if nothing listens there. The
         // agents compare reachability and elect the best host.
-        let here = Probe {
+        let own_address = Probe {
             component: ID.to_owned(),
             name: "here".to_owned(),
             kind: ProbeKind::Holds { address: host.address },
         };
         let probes =
             listener_probes(self.0, cluster, host, true).into_iter().chain(holder_probes(self.0, cluster, host));
-        probes.map(|probe| (None, probe)).chain([(Some(ID), here)]).collect()
+        probes.map(|probe| (None, probe)).chain([(Some(ID), own_address)]).collect()
     }
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        let awaited = |report: &ProbeReport| report.readings.contains_key(AWAITED);
-        let elsewhere =
-            |r: &ProbeReport| reports.values().flatten().any(|other| other.name == r.name && !awaited(other));
-        let lacking = |(host, reports): (&HostName, &Vec<ProbeReport>)| {
-            let lacks = reports.iter().filter(|r| r.component == ID && awaited(r) && elsewhere(r));
-            let ports: Vec<_> = lacks.filter_map(|r| r.name.rsplit('-').next()).collect();
+        let is_not_installed = |report: &ProbeReport| report.readings.contains_key(AWAITED);
+        let is_installed_elsewhere =
+            |r: &ProbeReport| reports.values().flatten().any(|other| other.name == r.name && !is_not_installed(other));
+        let missing_ports = |(host, reports): (&HostName, &Vec<ProbeReport>)| {
+            let missing =
+                reports.iter().filter(|r| r.component == ID && is_not_installed(r) && is_installed_elsewhere(r));
+            let ports: Vec<_> = missing.filter_map(|r| r.name.rsplit('-').next()).collect();
             (!ports.is_empty()).then(|| (host.clone(), Note::new("listeners-not-yet").with("ports", ports.join(", "))))
         };
-        reports.iter().filter_map(lacking).collect()
+        reports.iter().filter_map(missing_ports).collect()
     }
 }

@@ -36,8 +36,8 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
             [&kubernetes[..], &[(control, &WEB[..]), (control && old, &OLD_CONTROL_PLANE)]].concat()
         }
         Some(PlatformKind::Rainbond) if cluster.kubernetes.is_some() => {
-            let six = cluster.platform.is_some_and(Platform::is_rainbond_6);
-            let own: &[u16] = if six { &RAINBOND_6_GATEWAY } else { &RAINBOND_GATEWAY };
+            let is_version_6 = cluster.platform.is_some_and(Platform::is_rainbond_6);
+            let own: &[u16] = if is_version_6 { &RAINBOND_6_GATEWAY } else { &RAINBOND_GATEWAY };
             vec![(gateway, &WEB[..]), (gateway, own), (gateway, &RAINBOND)]
         }
         Some(PlatformKind::Rainbond) => {
@@ -53,7 +53,7 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
         Some(PlatformKind::Rancher) => vec![(control, &RANCHER_PORTS)],
         Some(PlatformKind::Kubernetes) | None => vec![],
     };
-    let own = table.into_iter().filter(|(here, _)| *here).flat_map(|(_, ports)| ports);
+    let own = table.into_iter().filter(|(applies, _)| *applies).flat_map(|(_, ports)| ports);
     own.chain(installer::served_endpoints(catalog, cluster, host).flat_map(|endpoint| &endpoint.ports))
         .copied()
         .collect()
@@ -62,15 +62,16 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
 /// The ports that both the platform and one of Quorate's components need on a host, each with that component.
 pub(super) fn shared_ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
     let platform_ports = ports(catalog, cluster, host);
-    let ours = catalog.on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
+    let components = catalog.on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
     // A service may be the platform's own server.
-    let ours = ours.filter(|c| c.id() != ids::SERVICE);
-    let ours = ours.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));
-    ours.filter_map(|(id, port)| match port {
-        Port::Tcp(port, _) if platform_ports.contains(&port) => Some((id, port)),
-        _ => None,
-    })
-    .collect()
+    let components = components.filter(|c| c.id() != ids::SERVICE);
+    let components = components.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));
+    components
+        .filter_map(|(id, port)| match port {
+            Port::Tcp(port, _) if platform_ports.contains(&port) => Some((id, port)),
+            _ => None,
+        })
+        .collect()
 }
 
 /// The port conflicts between Quorate's components and the platform, from the cluster file alone.

@@ -37,34 +37,36 @@ pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
     kubernetes.into_iter().flatten().chain(prerequisites::queries(platform)).chain(registry::query(cluster)).collect()
 }
 
-pub fn findings(catalog: Catalog, at: HostFacts<'_>) -> Vec<Finding> {
+pub fn findings(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Finding> {
     let mut notes = Vec::new();
     // The first line is the heading.
-    if matches!(at.fact(&swaps()), Some(Some(text)) if text.lines().count() > 1) {
+    if matches!(host_facts.fact(&swaps()), Some(Some(text)) if text.lines().count() > 1) {
         notes.push(Note::new("platform-swap").with("lines", "swapoff --all"));
     }
     // Quorate does not set it, because `destroy` would revert it while the platform still runs.
-    if matches!(at.fact(&forwarding()), Some(Some(text)) if text.trim() == "0") {
+    if matches!(host_facts.fact(&forwarding()), Some(Some(text)) if text.trim() == "0") {
         let lines = "echo 'net.ipv4.ip_forward = 1' > /etc/sysctl.d/99-zz-forward.conf && sysctl -p /etc/sysctl.d/99-zz-forward.conf";
         notes.push(Note::new("platform-forwarding").with("lines", lines));
     }
-    if at.fact(&modules()).is_some_and(Option::is_some) {
-        notes.push(Note::new("platform-kernel").with("release", &at.facts.kernel).with("modules", MODULES.join(", ")));
+    if host_facts.fact(&modules()).is_some_and(Option::is_some) {
+        notes.push(
+            Note::new("platform-kernel").with("release", &host_facts.facts.kernel).with("modules", MODULES.join(", ")),
+        );
     }
-    notes.extend(prerequisites::unmet_prerequisites(at));
-    notes.extend(registry::problem(at));
-    notes.extend(ports_in_use(catalog, at));
+    notes.extend(prerequisites::unmet_prerequisites(host_facts));
+    notes.extend(registry::problem(host_facts));
+    notes.extend(ports_in_use(catalog, host_facts));
     let mut found: Vec<_> =
         notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
     // On Quorate's own Kubernetes, the runtime component reports it.
-    found.extend(forwarding_override(at).filter(|_| at.cluster.kubernetes.is_none()));
-    if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
-        let of_file = super::handover::missing_setting(catalog, at.cluster)
+    found.extend(forwarding_override(host_facts).filter(|_| host_facts.cluster.kubernetes.is_none()));
+    if host_facts.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == host_facts.host.name) {
+        let file_notes = super::handover::missing_setting(catalog, host_facts.cluster)
             .into_iter()
-            .chain(prerequisites::unmet_in_file(at.cluster))
-            .chain(super::rainbond6::exposed_ports(at.cluster))
-            .chain(versions::unsupported_kubernetes(at.cluster));
-        found.extend(port_conflicts(catalog, at.cluster).into_iter().chain(of_file).map(|note| Finding {
+            .chain(prerequisites::unmet_in_file(host_facts.cluster))
+            .chain(super::rainbond6::exposed_ports(host_facts.cluster))
+            .chain(versions::unsupported_kubernetes(host_facts.cluster));
+        found.extend(port_conflicts(catalog, host_facts.cluster).into_iter().chain(file_notes).map(|note| Finding {
             severity: Severity::Warning,
             note,
             of_cluster: true,
@@ -73,20 +75,23 @@ pub fn findings(catalog: Catalog, at: HostFacts<'_>) -> Vec<Finding> {
     found
 }
 
-/// Reports other processes on the platform's ports. If the platform's kubelet or gateway is running, the ports are its
-/// own. With Rancher, so are Docker's.
-fn ports_in_use(catalog: Catalog, at: HostFacts<'_>) -> Vec<Note> {
-    let listening = &at.facts.listening;
+/// Reports other processes on the platform's ports. If the platform's kubelet or gateway is running, it owns the
+/// ports. With Rancher, ports published by Docker count as its own too.
+fn ports_in_use(catalog: Catalog, host_facts: HostFacts<'_>) -> Vec<Note> {
+    let listening = &host_facts.facts.listening;
     let kubelet =
         listening.iter().any(|l| l.port == KUBELET && (l.process == "kubelet" || l.process.starts_with("k3s")));
     let gateway = RAINBOND.iter().all(|port| listening.iter().any(|l| l.port == *port));
-    if gateway || (kubelet && at.cluster.kubernetes.is_none()) {
+    if gateway || (kubelet && host_facts.cluster.kubernetes.is_none()) {
         return vec![];
     }
-    let (platform_ports, shared) = (ports(catalog, at.cluster, at.host), shared_ports(catalog, at.cluster, at.host));
+    let (platform_ports, shared) = (
+        ports(catalog, host_facts.cluster, host_facts.host),
+        shared_ports(catalog, host_facts.cluster, host_facts.host),
+    );
     let others =
         listening.iter().filter(|l| platform_ports.contains(&l.port) && shared.iter().all(|(_, port)| *port != l.port));
-    let rancher = platform(at.cluster).is_some_and(|platform| platform.kind == PlatformKind::Rancher);
+    let rancher = platform(host_facts.cluster).is_some_and(|platform| platform.kind == PlatformKind::Rancher);
     let others = others.filter(|l| l.process != "docker-proxy" || !rancher);
     let others: BTreeMap<u16, &str> = others.map(|l| (l.port, l.process.as_str())).collect();
     others

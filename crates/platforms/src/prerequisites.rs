@@ -46,98 +46,104 @@ pub(super) fn queries(platform: Platform) -> Vec<FactQuery> {
 
 /// Counts the CPUs in a kernel list such as `0-3,8`.
 fn count_cpus(list: &str) -> Option<u32> {
-    let of_range = |range: &str| {
+    let count_range = |range: &str| {
         let (first, last) = range.split_once('-').unwrap_or((range, range));
         last.parse::<u32>().ok()?.checked_add(1)?.checked_sub(first.parse().ok()?)
     };
-    list.trim().split(',').map(of_range).sum()
+    list.trim().split(',').map(count_range).sum()
 }
 
-fn text<'a>(at: HostFacts<'a>, query: &Query<Option<String>>) -> Option<&'a str> {
-    at.fact(query)?.as_ref()?.split_whitespace().last()
+fn text<'a>(host_facts: HostFacts<'a>, query: &Query<Option<String>>) -> Option<&'a str> {
+    host_facts.fact(query)?.as_ref()?.split_whitespace().last()
 }
 
 /// Reports a host that has too few CPUs or too little memory.
-fn undersized(at: HostFacts<'_>, code: &str, wanted: u32, wanted_mib: u64) -> Option<Note> {
-    let (processors, mib) = (text(at, &processors()).and_then(count_cpus).unwrap_or(wanted), at.facts.memory_mib);
+fn undersized(host_facts: HostFacts<'_>, code: &str, wanted: u32, wanted_mib: u64) -> Option<Note> {
+    let (processors, mib) =
+        (text(host_facts, &processors()).and_then(count_cpus).unwrap_or(wanted), host_facts.facts.memory_mib);
     let note = || Note::new(code).with("processors", processors).with("mib", mib).with("wanted", wanted_mib);
     (processors < wanted || mib < wanted_mib).then(note)
 }
 
 /// The Debian version; `None` on other systems.
-fn debian(at: HostFacts<'_>) -> Option<u32> {
-    at.facts.os_version.parse().ok().filter(|_| at.facts.os == "debian")
+fn debian(host_facts: HostFacts<'_>) -> Option<u32> {
+    host_facts.facts.os_version.parse().ok().filter(|_| host_facts.facts.os == "debian")
 }
 
-pub(super) fn unmet_prerequisites(at: HostFacts<'_>) -> Vec<Note> {
-    let Some(platform) = platform(at.cluster).filter(|_| is_node(at.cluster, at.host)) else { return vec![] };
-    let control = at.host.roles.contains(&Role::Control);
+pub(super) fn unmet_prerequisites(host_facts: HostFacts<'_>) -> Vec<Note> {
+    let Some(platform) = platform(host_facts.cluster).filter(|_| is_node(host_facts.cluster, host_facts.host)) else {
+        return vec![];
+    };
+    let control = host_facts.host.roles.contains(&Role::Control);
     let found = match platform.kind {
-        PlatformKind::Cloudpods if at.cluster.kubernetes.is_some() => vec![],
-        PlatformKind::Cloudpods => unmet_for_ocboot(at, platform).into(),
-        _ if platform.by_grctl() => unmet_for_grctl(at, control).into(),
-        PlatformKind::Dce => vec![undersized(at, "platform-dce-small", 1, if control { 1500 } else { 1024 })],
+        PlatformKind::Cloudpods if host_facts.cluster.kubernetes.is_some() => vec![],
+        PlatformKind::Cloudpods => unmet_for_ocboot(host_facts, platform).into(),
+        _ if platform.by_grctl() => unmet_for_grctl(host_facts, control).into(),
+        PlatformKind::Dce => vec![undersized(host_facts, "platform-dce-small", 1, if control { 1500 } else { 1024 })],
         // The usable memory of an 8 GB host.
         PlatformKind::Rancher if control && !platform.is_rancher_2() => {
-            vec![undersized(at, "platform-rancher-small", 1, 7400)]
+            vec![undersized(host_facts, "platform-rancher-small", 1, 7400)]
         }
         PlatformKind::Rainbond | PlatformKind::Rancher | PlatformKind::Kubernetes => vec![],
     };
     found.into_iter().flatten().collect()
 }
 
-fn unmet_for_ocboot(at: HostFacts<'_>, platform: Platform) -> [Option<Note>; 6] {
-    let name = at.facts.hostname.to_lowercase();
-    let unnamed = name.starts_with("localhost") || name.starts_with(|c: char| c.is_ascii_digit());
-    let rename = format!("hostnamectl set-hostname {}", at.host.name);
-    let unknown = debian(at).zip(newest_debian(platform)).filter(|(debian, newest)| debian > newest);
+fn unmet_for_ocboot(host_facts: HostFacts<'_>, platform: Platform) -> [Option<Note>; 6] {
+    let name = host_facts.facts.hostname.to_lowercase();
+    let has_invalid_name = name.starts_with("localhost") || name.starts_with(|c: char| c.is_ascii_digit());
+    let rename = format!("hostnamectl set-hostname {}", host_facts.host.name);
+    let too_new = debian(host_facts).zip(newest_debian(platform)).filter(|(debian, newest)| debian > newest);
     [
         // ocboot rounds 5581 MiB up to 6 GiB.
-        undersized(at, "platform-cloudpods-small", 4, 5581),
-        unnamed.then(|| Note::new("platform-cloudpods-localhost").with("lines", rename)),
-        unknown.map(|(debian, newest)| {
+        undersized(host_facts, "platform-cloudpods-small", 4, 5581),
+        has_invalid_name.then(|| Note::new("platform-cloudpods-localhost").with("lines", rename)),
+        too_new.map(|(debian, newest)| {
             Note::new("platform-cloudpods-debian").with("debian", debian).with("newest", newest)
         }),
-        at.fact(&nbd())
+        host_facts
+            .fact(&nbd())
             .is_some_and(Option::is_some)
-            .then(|| Note::new("platform-cloudpods-nbd").with("release", &at.facts.kernel)),
-        reboot_by_ocboot(at, platform),
+            .then(|| Note::new("platform-cloudpods-nbd").with("release", &host_facts.facts.kernel)),
+        reboot_by_ocboot(host_facts, platform),
         // CP-10.
-        ["enforcing", "permissive"].contains(&at.facts.selinux.as_str()).then(|| {
+        ["enforcing", "permissive"].contains(&host_facts.facts.selinux.as_str()).then(|| {
             let lines = "sed -i 's/^SELINUX=.*/SELINUX=disabled/' /etc/selinux/config";
-            Note::new("platform-cloudpods-selinux").with("mode", &at.facts.selinux).with("lines", lines)
+            Note::new("platform-cloudpods-selinux").with("mode", &host_facts.facts.selinux).with("lines", lines)
         }),
     ]
 }
 
 /// ocboot would edit GRUB and then stop or reboot the hosts, without regard for the quorums of the database and etcd.
-fn reboot_by_ocboot(at: HostFacts<'_>, platform: Platform) -> Option<Note> {
-    let booted_with = at.fact(&command_line())?.as_ref()?;
-    let affected = needs_cgroup_v1(platform) && ["debian", "ubuntu"].contains(&at.facts.os.as_str());
+fn reboot_by_ocboot(host_facts: HostFacts<'_>, platform: Platform) -> Option<Note> {
+    let booted_with = host_facts.fact(&command_line())?.as_ref()?;
+    let affected = needs_cgroup_v1(platform) && ["debian", "ubuntu"].contains(&host_facts.facts.os.as_str());
     (affected && !booted_with.contains(CGROUP_V1)).then(|| {
         let lines = format!(
             "echo 'GRUB_CMDLINE_LINUX=\"$GRUB_CMDLINE_LINUX {CGROUP_V1}\"' >> /etc/default/grub && update-grub"
         );
-        Note::new("platform-cloudpods-reboot").with("host", &at.host.name).with("lines", lines)
+        Note::new("platform-cloudpods-reboot").with("host", &host_facts.host.name).with("lines", lines)
     })
 }
 
-fn unmet_for_grctl(at: HostFacts<'_>, control: bool) -> [Option<Note>; 5] {
-    let first = at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name);
-    let known = ["debian", "ubuntu", "centos", "rhel"].contains(&at.facts.os.as_str());
-    let root = at.fact(&root_size()).and_then(|printed| printed.as_ref().ok()?.split_whitespace().last());
+fn unmet_for_grctl(host_facts: HostFacts<'_>, control: bool) -> [Option<Note>; 5] {
+    let first =
+        host_facts.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == host_facts.host.name);
+    let is_supported = ["debian", "ubuntu", "centos", "rhel"].contains(&host_facts.facts.os.as_str());
+    let root = host_facts.fact(&root_size()).and_then(|output| output.as_ref().ok()?.split_whitespace().last());
     let root = root.and_then(|gib| gib.parse::<u64>().ok()).filter(|gib| *gib < GRCTL_ROOT_GIB);
-    let dockers = matches!(at.host.address, IpAddr::V4(address) if address.octets()[..2] == [172, 30]);
-    let works = control || at.host.roles.contains(&Role::Compute);
-    let system = format!("{} {}", at.facts.os, at.facts.os_version);
+    let in_docker_subnet = matches!(host_facts.host.address, IpAddr::V4(address) if address.octets()[..2] == [172, 30]);
+    let runs_workloads = control || host_facts.host.roles.contains(&Role::Compute);
+    let system = format!("{} {}", host_facts.facts.os, host_facts.facts.os_version);
     [
-        undersized(at, "platform-grctl-small", 2, 3500).filter(|_| works),
+        undersized(host_facts, "platform-grctl-small", 2, 3500).filter(|_| runs_workloads),
         // grctl installs Ansible with Python 2's pip, which Debian shipped until version 10.
-        (!known || (first && debian(at) > Some(10))).then(|| Note::new("platform-grctl-system").with("system", system)),
+        (!is_supported || (first && debian(host_facts) > Some(10)))
+            .then(|| Note::new("platform-grctl-system").with("system", system)),
         root.filter(|_| first)
             .map(|gib| Note::new("platform-grctl-disk").with("gib", gib).with("wanted", GRCTL_ROOT_GIB)),
-        (first && dockers).then(|| Note::new("platform-grctl-address")),
-        (text(at, &overcommit()) == Some("2"))
+        (first && in_docker_subnet).then(|| Note::new("platform-grctl-address")),
+        (text(host_facts, &overcommit()) == Some("2"))
             .then(|| Note::new("platform-grctl-overcommit").with("lines", "sysctl vm.overcommit_memory=0")),
     ]
 }
@@ -179,14 +185,14 @@ mod tests {
     const RANCHER_2: &str = include_str!("../../../examples/rancher-2.yaml");
     const RAINBOND_6: &str = include_str!("../../../examples/rainbond-6.yaml");
 
-    /// The warnings for the first control host, which is valid except for the change that `wrong` makes.
-    fn warnings(file: &str, wrong: impl Fn(&mut Facts)) -> String {
+    /// The warnings for the first control host, which is valid except for the change that `mutate` makes.
+    fn warnings(file: &str, mutate: impl Fn(&mut Facts)) -> String {
         let cluster = model::parse(file).unwrap();
         let (os, os_version, hostname) = ("debian".to_owned(), "10".to_owned(), "node1".to_owned());
         let mut facts = Facts { os, os_version, hostname, memory_mib: 8000, ..Facts::default() };
         answer(&mut facts, processors(), "0-1,4,6\n");
         answer(&mut facts, root_size(), "1G-blocks\n 30\n");
-        wrong(&mut facts);
+        mutate(&mut facts);
         let notes = unmet_prerequisites(HostFacts {
             cluster: &cluster,
             host: cluster.with_role(Role::Control)[0],
@@ -214,7 +220,7 @@ mod tests {
     #[test]
     fn unmet_installer_prerequisites_are_reported() {
         type Case<'a> = (&'a str, fn(&mut Facts), &'a str);
-        let (old, dockers) = (CLOUDPODS.replace("3.11.9", "3.10.15"), GRCTL.replace("10.88.0.", "172.30.0."));
+        let (old, in_docker_subnet) = (CLOUDPODS.replace("3.11.9", "3.10.15"), GRCTL.replace("10.88.0.", "172.30.0."));
         let two = DCE.replace("13, roles: [control, ", "13, roles: [etcd, ");
         let few = RANCHER.replace("galera: {}", "galera: { maxConnections: 150 }");
         let newer = CHART.replace("1.24.17", "1.25.0");
@@ -249,7 +255,7 @@ mod tests {
             (GRCTL, |f| f.os = "openEuler".into(), "platform-grctl-system"),
             (GRCTL, |f| answer(f, root_size(), "1G-blocks\n 20\n"), "platform-grctl-disk gib=20"),
             (GRCTL, |f| answer(f, overcommit(), "2\n"), "platform-grctl-overcommit"),
-            (&dockers, |_| (), "platform-grctl-address"),
+            (&in_docker_subnet, |_| (), "platform-grctl-address"),
             (DCE, |f| f.memory_mib = 1500, ""),
             (DCE, |f| f.memory_mib = 1499, "platform-dce-small"),
             (&two, |_| (), "platform-dce-even masters=2"),
@@ -257,8 +263,8 @@ mod tests {
             (RANCHER, |f| f.memory_mib = 4096, "platform-rancher-small"),
             (&few, |_| (), "platform-rancher-connections allowed=150 wanted=151"),
         ];
-        for (file, wrong, expected) in cases {
-            let warnings = warnings(file, wrong);
+        for (file, mutate, expected) in cases {
+            let warnings = warnings(file, mutate);
             assert!(
                 warnings.contains(expected) && warnings.is_empty() == expected.is_empty() && !warnings.contains("; "),
                 "{expected}: {warnings}"

@@ -1,4 +1,5 @@
-//! Rainbond: 5.1 by grctl (R51-10, R51-12, R51-15, R51-18), 5.17 by Helm, on RKE's Kubernetes or Quorate's (R517-1 to R517-12).
+//! Rainbond: 5.1 by grctl (R51-10, R51-12, R51-15, R51-18), and 5.17 by Helm, on RKE's Kubernetes or Quorate's (R517-1
+//! to R517-12).
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -37,8 +38,9 @@ fn external_export(site: Site<'_>) -> Result<Export, Note> {
     let Some(Storage::External { address, .. }) = &site.cluster.storage else {
         return Err(Note::new("handover-needs-storage"));
     };
-    let guides = || Export { server: address.clone(), path: "/".to_owned(), version: "3".to_owned(), options: vec![] };
-    Ok(nfs::mounted_export(site.cluster).unwrap_or_else(guides))
+    let guide_default =
+        || Export { server: address.clone(), path: "/".to_owned(), version: "3".to_owned(), options: vec![] };
+    Ok(nfs::mounted_export(site.cluster).unwrap_or_else(guide_default))
 }
 
 /// Whether the export's path in the steps is `known` from the cluster file, or `guessed` from the guide.
@@ -51,18 +53,18 @@ fn mount_options(export: &Export) -> String {
     nfs::options(export).join(",")
 }
 
-/// The line that grctl adds to /etc/fstab before it runs `mount -a`. Where Quorate has mounted its directory, that must do
-/// nothing; without a line grctl would create an NFS server on one host.
+/// The line that grctl adds to /etc/fstab before it runs `mount -a`. It must be a no-op if Quorate has mounted the
+/// directory. Without a line, grctl would create an NFS server on one host.
 fn fstab_line(site: Site<'_>) -> Result<String, Note> {
     let mounts = |host: &&Host| site.cluster.storage.as_ref().and_then(|s| s.mount_on(&host.name)) == Some(GRDATA);
     let users =
         site.cluster.hosts.iter().filter(|h| [Role::Control, Role::Compute].iter().any(|r| h.roles.contains(r)));
-    let (mounted, lacking): (Vec<_>, Vec<_>) = users.partition(mounts);
-    if lacking.is_empty() {
+    let (mounted, unmounted): (Vec<_>, Vec<_>) = users.partition(mounts);
+    if unmounted.is_empty() {
         return Ok(format!("quorate-mount {GRDATA} none noauto 0 0"));
     }
     if !mounted.is_empty() {
-        let hosts: Vec<_> = lacking.iter().map(|host| host.name.as_str()).collect();
+        let hosts: Vec<_> = unmounted.iter().map(|host| host.name.as_str()).collect();
         return Err(Note::new("handover-grctl-mounts").with("hosts", hosts.join(", ")));
     }
     let export = nfs::for_containers(site.cluster).map_or_else(|| external_export(site), Ok)?;
@@ -70,11 +72,11 @@ fn fstab_line(site: Site<'_>) -> Result<String, Note> {
 }
 
 /// An installer's names for a host's roles.
-fn roles(host: &Host, words: &[(&[Role], &'static str)]) -> Vec<&'static str> {
-    words
+fn roles(host: &Host, names: &[(&[Role], &'static str)]) -> Vec<&'static str> {
+    names
         .iter()
         .filter(|(roles, _)| roles.iter().any(|role| host.roles.contains(role)))
-        .map(|(_, word)| *word)
+        .map(|(_, name)| *name)
         .collect()
 }
 
@@ -119,7 +121,7 @@ fn prepare_grctl(site: Site<'_>) -> Result<Handover, Note> {
         ),
         format!("  --storage nas --storage-args {}", shell::quote(&fstab)),
     ];
-    // Managers first, so that etcd never stays at two members. The guide names the public key for them by mistake.
+    // Managers first, so that etcd never stays at two members. The guide wrongly passes the public key here.
     let mut others: Vec<_> =
         cluster.hosts.iter().filter(|host| host.name != first.name && !roles(host).is_empty()).collect();
     others.sort_by_key(|host| !host.roles.contains(&Role::Control));
@@ -186,14 +188,14 @@ pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
     let (cluster, endpoint) = (site.cluster, site.endpoint(model::PLATFORM)?);
     let (region, console) = (site.login_to("region")?, site.login_to("console")?);
     let node = |host: &Host| {
-        let words: [(&[Role], _); 3] = [
+        let role_names: [(&[Role], _); 3] = [
             (&[Role::Control], "controlplane"),
             (&[Role::Control], "etcd"),
             (&[Role::Gateway, Role::Compute, Role::Build], "worker"),
         ];
         context! {
             name => yaml_string(&host.name), address => yaml_string(host.address), outside => yaml_string(host.ssh_address()),
-            user => yaml_string(&host.ssh.user), port => yaml_string(host.ssh.port), roles => roles(host, &words).join(", "),
+            user => yaml_string(&host.ssh.user), port => yaml_string(host.ssh.port), roles => roles(host, &role_names).join(", "),
         }
     };
     let nodes = |hosts: Vec<&Host>| hosts.into_iter().map(node).collect::<Vec<_>>();
@@ -227,11 +229,11 @@ pub(super) fn install_warnings(site: Site<'_>) -> impl Iterator<Item = Note> + u
 /// The template variables of 5.17.
 fn context_5(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<Value, Note> {
     let (cluster, common) = (site.cluster, chart_context(site)?);
-    let ours = cluster.kubernetes.is_some();
-    let port = if ours { model::reserved::KUBE_ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
+    let is_managed = cluster.kubernetes.is_some();
+    let port = if is_managed { model::reserved::KUBE_ETCD_PORTS[0] } else { model::ETCD_PORTS[0] };
     let members = cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, port));
     Ok(context! {
-        six => false, containerd => ours, secret => wire::kubernetes::ETCD_SECRET[1],
+        six => false, containerd => is_managed, secret => wire::kubernetes::ETCD_SECRET[1],
         class => class.map_or_else(|| NFS_CLASS.to_owned(), yaml_string), version => yaml_string(format!("v5.17.{patch}-release")),
         ranges => ranges::alternative_to(ranges::RKE, cluster), members => members.map(yaml_string).collect::<Vec<_>>(), ..common
     })
@@ -246,17 +248,21 @@ fn prepare_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let (cluster, class) = (site.cluster, storage_class(site.cluster));
     let (first, context) = (installer_host(cluster)?, context_5(site, patch, class)?);
     let provisioner = class.is_none().then(|| provisioner_step(site)).transpose()?;
-    let ours = cluster.kubernetes.is_some();
+    let is_managed = cluster.kubernetes.is_some();
     let file = |template| Secret::new(render(template, context.clone()));
-    let rke = (!ours).then(|| ("cluster.yml", file(include_str!("rke.yml.j2"))));
+    let rke = (!is_managed).then(|| ("cluster.yml", file(include_str!("rke.yml.j2"))));
     let files = rke.into_iter().chain([("values.yaml", file(VALUES_TEMPLATE))]).collect();
-    // The guide misspells one of these files, and names two directories for them.
+    // The guide misspells one of these files, and gives two directories for them.
     let kubernetes = "rke up --config cluster.yml\nexport KUBECONFIG=$PWD/kube_config_cluster.yml\nkubectl create namespace rbd-system\n\
         kubectl create secret generic rbd-etcd-secret -n rbd-system --from-file=ca-file=/etc/kubernetes/ssl/kube-ca.pem \\\n  \
         --from-file=cert-file=/etc/kubernetes/ssl/kube-node.pem --from-file=key-file=/etc/kubernetes/ssl/kube-node-key.pem";
     let mut steps = vec![
-        if ours { Note::new("handover-rainbond-ready") } else { Note::new("handover-rke").with("lines", kubernetes) }
-            .with("host", &first.name),
+        if is_managed {
+            Note::new("handover-rainbond-ready")
+        } else {
+            Note::new("handover-rke").with("lines", kubernetes)
+        }
+        .with("host", &first.name),
     ];
     steps.extend(provisioner);
     steps.extend(install_warnings(site));

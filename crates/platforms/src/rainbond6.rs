@@ -40,7 +40,8 @@ pub(super) fn shared_claim(cluster: &Cluster, (claim, gib): (&str, u32), class: 
     render(include_str!("rainbond-volume.yaml.j2"), context)
 }
 
-/// Separates the registry's replicas. The pods of the Job that edits /etc/hosts have its labels too, and need every node.
+/// Anti-affinity for the registry's replicas. It excludes the pods of the Job that edits /etc/hosts, which have the
+/// same labels and must run on every node.
 pub(super) fn registry_affinity(nodes: usize) -> Value {
     let not_the_job = json!({ "key": "rainbond.io/hosts-job", "operator": "DoesNotExist" });
     replicas::anti_affinity_for_selector(
@@ -49,7 +50,8 @@ pub(super) fn registry_affinity(nodes: usize) -> Value {
     )
 }
 
-/// No value or patch closes the gateway's admin ports: the operator fixes the command that opens the second one.
+/// Warns of the gateway's admin ports. No value or patch closes them: the operator hard-codes the command that opens
+/// the second one.
 pub(super) fn exposed_ports(cluster: &Cluster) -> Option<Note> {
     let applies = cluster.install().is_some() && cluster.platform.is_some_and(Platform::is_rainbond_6);
     applies.then(|| Note::new("handover-rainbond6-admin-ports"))

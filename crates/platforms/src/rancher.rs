@@ -71,20 +71,20 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     }
     let database = site.login_to(SCHEMA)?;
     // A container does not read its host's /etc/hosts.
-    let (name, known) = match database.host.parse::<IpAddr>() {
+    let (name, add_host) = match database.host.parse::<IpAddr>() {
         Ok(address) => (DATABASE_HOST.to_owned(), format!(" --add-host {DATABASE_HOST}:{address}")),
         Err(_) => (shell::quote(&database.host), String::new()),
     };
     let [web, peers, metrics] = RANCHER_PORTS;
-    let step = |(place, host): (usize, &model::Host)| {
-        let exporter = if place == 0 {
+    let step = |(index, host): (usize, &model::Host)| {
+        let exporter = if index == 0 {
             format!(" -p {metrics}:{metrics} -e CATTLE_PROMETHEUS_EXPORTER=true")
         } else {
             String::new()
         };
         let lines = [
             format!(
-                "docker run -d --restart=unless-stopped --name rancher-server-1.6.{patch} --env-file {FILE}{known}"
+                "docker run -d --restart=unless-stopped --name rancher-server-1.6.{patch} --env-file {FILE}{add_host}"
             ),
             format!("  -v /etc/localtime:/etc/localtime:ro -p {web}:{web} -p {peers}:{peers}{exporter}"),
             format!("  {IMAGE}:v1.6.{patch} --advertise-address {}", host.address),
@@ -97,7 +97,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         ];
         Note::new("handover-rancher").with("host", &host.name).with("lines", lines.join(" \\\n"))
     };
-    // A server exits when one statement of its cluster check-in fails, also on a pooled connection that was closed long ago.
+    // A server exits if any statement of its cluster check-in fails, even on a stale pooled connection.
     let environment = format!(
         "JAVA_OPTS=-Xms4096m -Xmx4096m\nCATTLE_GLOBAL_POOL_TESTONBORROW=true\nCATTLE_DB_CATTLE_PASSWORD={}\n",
         database.password.expose()

@@ -24,7 +24,7 @@ const SERVICE: &str = "rancher-service.yaml";
 pub(super) const CHARTS: &str = "https://releases.rancher.com/server-charts/latest";
 pub(super) const PASSWORD: &str = "rancher/bootstrap-password";
 const MAX_REPLICAS: usize = 3;
-/// The first version whose webhook chart has a number of replicas.
+/// The first version whose webhook chart has a replica count setting.
 pub(super) const REPLICATED_WEBHOOK_SINCE: (u32, u32) = (2, 15);
 /// The first minor version of Kubernetes that enables `matchLabelKeys` in pod affinity by default.
 const AFFINITY_PER_REVISION: u32 = 31;
@@ -53,9 +53,9 @@ fn is_air_gapped(cluster: &Cluster) -> bool {
 
 fn no_proxy(cluster: &Cluster, kubernetes: &Kubernetes, hostname: &str) -> String {
     let networks = cluster.networks.iter().map(|network| network.cidr.to_string());
-    let inside = [kubernetes.pods, kubernetes.services].map(|network| network.to_string());
+    let cluster_networks = [kubernetes.pods, kubernetes.services].map(|network| network.to_string());
     let names = ["localhost", "127.0.0.0/8", ".svc", ".cluster.local", hostname].map(str::to_owned);
-    let all: BTreeSet<_> = networks.chain(inside).chain(names).chain(kubernetes.no_proxy.clone()).collect();
+    let all: BTreeSet<_> = networks.chain(cluster_networks).chain(names).chain(kubernetes.no_proxy.clone()).collect();
     Vec::from_iter(all).join(",")
 }
 

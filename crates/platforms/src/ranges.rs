@@ -19,13 +19,13 @@ const fn range(first: u8, second: u8, bits: u8) -> Ipv4Net {
 }
 
 /// If a default overlaps a network of the cluster file, returns two free ranges and the cluster DNS address.
-pub(super) fn alternative_to(usual: DefaultRanges, cluster: &Cluster) -> Option<Value> {
+pub(super) fn alternative_to(defaults: DefaultRanges, cluster: &Cluster) -> Option<Value> {
     let networks: Vec<_> = cluster.networks.iter().map(|network| network.cidr).collect();
     let free = |range: &Ipv4Net| {
         let range = IpNet::V4(*range);
         !networks.iter().any(|network| network.contains(&range) || range.contains(network))
     };
-    if usual.iter().all(free) {
+    if defaults.iter().all(free) {
         return None;
     }
     // Rarely used private ranges first, then carrier-grade NAT space. Docker's ranges start at 172.17.

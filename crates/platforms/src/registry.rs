@@ -33,9 +33,9 @@ pub fn query(cluster: &Cluster) -> Option<FactQuery> {
     page(cluster).map(|(_, query)| query.into())
 }
 
-pub(super) fn problem(at: HostFacts<'_>) -> Option<Note> {
-    let (url, query) = page(at.cluster)?;
-    let note = match at.fact(&query)? {
+pub(super) fn problem(host_facts: HostFacts<'_>) -> Option<Note> {
+    let (url, query) = page(host_facts.cluster)?;
+    let note = match host_facts.fact(&query)? {
         // 401 only asks for credentials, which Rainbond has.
         Ok((status, _)) if ![200, 401].contains(status) => Note::new("platform-registry-other").with("status", status),
         Err(error) => Note::new("platform-registry-silent").with("error", error),

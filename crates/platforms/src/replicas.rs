@@ -1,8 +1,8 @@
-//! Console replicas on different nodes, for platforms whose installers have no setting for them (R51-26, R517-13).
+//! Pod anti-affinity for console replicas, for platforms whose installers have no setting for it (R51-26, R517-13).
 
 use serde_json::{Value, json};
 
-/// Keeps two pods with this label apart, on a cluster with this many schedulable nodes.
+/// Keeps two pods with this label on different nodes. `nodes` is the number of schedulable nodes.
 pub(super) fn anti_affinity(label: &str, value: &str, nodes: usize) -> Value {
     anti_affinity_for_selector(&json!({ "matchLabels": { label: value } }), nodes)
 }

@@ -15,7 +15,7 @@ pub(super) const SSH_KEY: &str = "/root/.ssh/id_rsa";
 /// The files and steps for a platform's installer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Handover {
-    /// By file name. They may contain passwords; the steps do not.
+    /// File names and contents. They may contain passwords; the steps do not.
     pub files: Vec<(&'static str, Secret)>,
     /// The operator's steps, in order. Commands are in the argument `lines`.
     pub steps: Vec<Note>,
@@ -25,9 +25,9 @@ pub struct Handover {
 #[derive(Clone, Copy)]
 pub struct Site<'a> {
     pub cluster: &'a Cluster,
-    /// By account.
+    /// Keyed by account name.
     pub passwords: &'a BTreeMap<String, Secret>,
-    /// With the answers to [`handover::queries`](crate::handover::queries).
+    /// Includes the answers to [`handover::queries`](crate::handover::queries).
     pub facts: &'a BTreeMap<HostName, Facts>,
 }
 

@@ -22,7 +22,7 @@ pub(super) fn unsupported_kubernetes(cluster: &Cluster) -> Option<Note> {
             (minor < RAINBOND_6_OLDEST).then(|| Note::new("platform-rainbond6-kubernetes"))
         }
         PlatformKind::Rainbond => (minor > 27).then(|| Note::new("platform-rainbond-kubernetes")),
-        // The vendor's guide names 1.24, but version 4 has been run on 1.34.
+        // The vendor's guide specifies 1.24, but version 4 has been tested on 1.34.
         PlatformKind::Cloudpods if platform.version >= Some((4, 0)) && minor <= 34 => None,
         PlatformKind::Cloudpods => (minor > 24).then(|| Note::new("platform-cloudpods-kubernetes")),
         PlatformKind::Rancher => rancher_newest(platform)

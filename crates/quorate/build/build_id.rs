@@ -1,7 +1,7 @@
-//! Derives the identity by which the binaries of one release recognise each other.
+//! Derives the build ID, by which the binaries of one release recognise each other.
 //!
 //! The version alone is not enough, because development builds share it and the helper's protocol is not stable. The
-//! commit is unknown in a source archive. So the identity includes a hash of the sources, which is the same for every
+//! commit is unknown in a source archive. So the ID includes a hash of the sources, which is the same for every
 //! target, compiler and directory.
 
 use std::path::{Path, PathBuf};
@@ -50,7 +50,7 @@ fn hash_tree(path: &Path, hasher: &mut Xxh64) -> io::Result<()> {
     Ok(())
 }
 
-/// Sorted, and without the files that editors and file managers leave behind.
+/// Lists a directory in sorted order, without hidden files and editor backups.
 fn entries(directory: &Path) -> io::Result<Vec<PathBuf>> {
     let mut paths = Vec::new();
     for entry in fs::read_dir(directory)? {

@@ -1,26 +1,26 @@
-//! Links the program statically wherever it is built, since it uploads itself to hosts of any distribution.
+//! Links the binary statically, because it uploads itself to hosts of any distribution.
 //!
-//! `.cargo/config.toml` does so for builds in this tree. `cargo install --git` reads no such file, and a build script cannot
-//! change how the compiler links: so the linker is led to the static library wherever it looks for a shared one.
+//! `.cargo/config.toml` covers builds in this tree. `cargo install --git` ignores that file, and a build script cannot
+//! set `crt-static`, so linker scripts redirect each shared library to its static archive.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs, io};
 
-/// All that Rust's own library asks for on Linux with the GNU C library, besides the compiler's support for unwinding.
+/// The libraries that Rust's standard library links on Linux with glibc, apart from `libgcc_s`.
 const LIBRARIES: [&str; 6] = ["c", "m", "rt", "util", "pthread", "dl"];
 
 pub fn statically() -> io::Result<()> {
-    let set = |name: &str| env::var(name).unwrap_or_default();
-    let gnu = set("CARGO_CFG_TARGET_OS") == "linux" && set("CARGO_CFG_TARGET_ENV") == "gnu";
-    let already = set("CARGO_CFG_TARGET_FEATURE").split(',').any(|feature| feature == "crt-static");
-    if gnu && already && set("PROFILE") == "debug" {
-        // Unoptimised it has 250,000 addresses to relocate at every start, and keepalived starts it every second on every
-        // lab host. A release keeps its random place in memory.
+    let variable = |name: &str| env::var(name).unwrap_or_default();
+    let is_gnu = variable("CARGO_CFG_TARGET_OS") == "linux" && variable("CARGO_CFG_TARGET_ENV") == "gnu";
+    let is_static = variable("CARGO_CFG_TARGET_FEATURE").split(',').any(|feature| feature == "crt-static");
+    if is_gnu && is_static && variable("PROFILE") == "debug" {
+        // A debug PIE has 250,000 relocations at every start, and keepalived starts it every second on every lab host.
+        // Release builds keep ASLR.
         println!("cargo:rustc-link-arg-bins=-static");
         println!("cargo:rustc-link-arg-bins=-Wl,--no-pie");
     }
-    if !gnu || already {
+    if !is_gnu || is_static {
         return Ok(());
     }
     if !there("libc.a") {
@@ -30,7 +30,7 @@ pub fn statically() -> io::Result<()> {
         );
         return Ok(());
     }
-    let directory = PathBuf::from(set("OUT_DIR"));
+    let directory = PathBuf::from(variable("OUT_DIR"));
     for library in LIBRARIES {
         fs::write(directory.join(format!("lib{library}.so")), format!("INPUT(-l:lib{library}.a)\n"))?;
     }
@@ -40,9 +40,9 @@ pub fn statically() -> io::Result<()> {
     Ok(())
 }
 
-/// Whether the compiler knows where a library is: it gives back the name alone where it does not.
-#[allow(clippy::disallowed_methods)] // starts the compiler, on the machine that builds
+/// `cc -print-file-name` prints an absolute path only if it finds the library.
+#[allow(clippy::disallowed_methods)] // runs the compiler on the build machine
 fn there(library: &str) -> bool {
-    let said = Command::new("cc").arg(format!("-print-file-name={library}")).output();
-    said.is_ok_and(|output| Path::new(String::from_utf8_lossy(&output.stdout).trim()).is_absolute())
+    let result = Command::new("cc").arg(format!("-print-file-name={library}")).output();
+    result.is_ok_and(|output| Path::new(String::from_utf8_lossy(&output.stdout).trim()).is_absolute())
 }

@@ -1,4 +1,4 @@
-//! The build script: embeds the identity of the release, and links the binary statically.
+//! The build script: embeds the build ID, and links the binary statically.
 
 mod build_id;
 mod link;

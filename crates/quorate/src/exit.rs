@@ -12,7 +12,7 @@ pub const DONE: u8 = 0;
 pub const FAILED: u8 = 1;
 /// Invalid input or usage.
 pub const USAGE: u8 = 2;
-/// Everything works, with less failure tolerance than the file provides.
+/// Everything works, with less failure tolerance than the cluster file specifies.
 pub const DEGRADED: u8 = 3;
 /// A capability is down.
 pub const LOST: u8 = 4;

@@ -26,30 +26,30 @@ use crate::output::log;
 use crate::terminal::block_on;
 
 fn main() -> ExitCode {
-    // keepalived runs this once a second on every host, so it is answered before any other setup.
-    let words = usage::normalize_dashes(std::env::args_os());
-    if let Some(code) = linux::answer_verdict(&words) {
+    // keepalived runs `quorate verdict` once a second on every host, so handle it before any other setup.
+    let argv = usage::normalize_dashes(std::env::args_os());
+    if let Some(code) = linux::answer_verdict(&argv) {
         return code;
     }
-    // This is the only provider compiled in. Installing it twice is harmless.
+    // This is the only crypto provider compiled in. Installing it twice is harmless.
     net::crypto::install_provider();
-    if let Some(code) = linux::serve_helper(&words) {
+    if let Some(code) = linux::serve_helper(&argv) {
         return code;
     }
 
-    let texts = Texts::choose(args::language(&words).as_deref());
+    let texts = Texts::choose(args::language(&argv).as_deref());
     if usage::completion::try_complete(&texts) {
         return ExitCode::SUCCESS;
     }
-    let (cli, file) = match usage::parse(&words, &texts) {
-        Ok(understood) => understood,
+    let (cli, file) = match usage::parse(&argv, &texts) {
+        Ok(parsed) => parsed,
         Err(code) => return code,
     };
     let texts = usage::suggested::with_cluster_file(texts, file.as_deref());
     let changes_cluster = changes_cluster(&cli.command);
     // After `destroy` there is no history, and connecting again would leave files on the hosts.
     if !matches!(cli.command, Command::Destroy(_)) {
-        terminal::audit::begin(&words);
+        terminal::audit::begin(&argv);
     }
     let code = match run(cli, &texts) {
         Ok(code) => code,
@@ -72,7 +72,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Whether the operator needs to know, after a failure, if the command changed the cluster.
+/// Whether the command can change the cluster. If it fails before any change, the operator is told so.
 fn changes_cluster(command: &Command) -> bool {
     match command {
         Command::Apply(_)
@@ -88,7 +88,7 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Storage(commands::storage::Action::Restore(_)) => true,
         Command::Handover(args) => args.update_region,
         Command::Kubeconfig(args) => args.changes_cluster(),
-        Command::Bootstrap(work) => !matches!(work, commands::bootstrap::Action::Hook(_)),
+        Command::Bootstrap(action) => !matches!(action, commands::bootstrap::Action::Hook(_)),
         _ => false,
     }
 }
@@ -112,19 +112,19 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         Command::Destroy(args) => block_on(commands::destroy::run(&args, texts)),
         Command::Secret(args) => block_on(commands::secret::run(args, texts)),
         Command::Alerts(args) => commands::alerts::run(&args, texts),
-        Command::Export(what) => commands::export::run(&what, texts),
+        Command::Export(export) => commands::export::run(&export, texts),
         Command::Service(action) => commands::service::run(&action, texts),
-        Command::Storage(work) => {
+        Command::Storage(action) => {
             log();
-            commands::storage::run(&work, texts)
+            commands::storage::run(&action, texts)
         }
         Command::Kubeconfig(args) => block_on(commands::kubeconfig::run(&args, texts)),
         Command::Schema => commands::schema::run(),
         Command::Completions { shell } => usage::completion::register(shell),
         Command::Man { directory } => usage::man::write(&directory),
         Command::Engines(args) => commands::engines::run(&args, texts),
-        Command::Bundle(work) => commands::bundle::run(&work, texts),
-        Command::Bootstrap(work) => commands::bootstrap::run(&work, texts),
+        Command::Bundle(action) => commands::bundle::run(&action, texts),
+        Command::Bootstrap(action) => commands::bootstrap::run(&action, texts),
         Command::Node(args) => block_on(commands::node::run(args, texts)),
         Command::Upgrade(args) => block_on(commands::upgrade::run(args, texts)),
         Command::Maintenance(args) => block_on(commands::maintenance::run(&args, texts)),

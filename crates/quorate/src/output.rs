@@ -67,7 +67,7 @@ pub fn write_error() -> Option<&'static Error> {
     CLOSED.get().filter(|e| e.kind() != ErrorKind::BrokenPipe)
 }
 
-/// Daemons log to the journal, which adds the time.
+/// Logs to standard error without timestamps, which the journal adds.
 pub fn log() {
     let lines = tracing_subscriber::fmt().with_writer(std::io::stderr).with_ansi(false).without_time().compact();
     lines.log_internal_errors(false).init();
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_closed_pipe_is_noticed_without_a_write() {
+    fn a_closed_pipe_is_detected_without_a_write() {
         let (reader, writer) = std::io::pipe().unwrap();
         assert!(!has_no_reader(writer.as_fd()));
         drop(reader);

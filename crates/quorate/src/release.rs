@@ -1,8 +1,8 @@
-//! This binary's release, which the host binaries of other architectures must share.
+//! This binary's build ID, which the host binaries of other architectures must share.
 
 use ssh::{BuildId, HostBinarySearch};
 
-/// `build.rs` derives the identity from the sources. `scripts/package` also reads this marker.
+/// `build/build_id.rs` derives the ID from the sources. `scripts/package` also reads this marker.
 const MARKER: &str = concat!("quorate-build-id=", env!("QUORATE_EMBEDDED_BUILD_ID"), ";");
 
 /// The settings for a workflow that connects to hosts.

@@ -1,4 +1,4 @@
-//! What to do about the cluster's health, most urgent first. Safe remedies come before those that discard data.
+//! Advice on the cluster's health, most urgent first. Safe remedies come before those that discard data.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -13,7 +13,7 @@ use crate::words;
 
 /// The code of the remark that the observer's own host may be the one that is cut off.
 pub const ISOLATED: &str = "advice-maybe-isolated";
-/// The code of the remark that the observer has another list of hosts than the one that was applied last.
+/// The code of the remark that the observer's host list differs from the one that was applied last.
 pub const OUTDATED: &str = "advice-console-outdated";
 /// The code of the remark that the history shows an ongoing network partition.
 pub const PARTITIONED: &str = "advice-partitioned";
@@ -22,7 +22,7 @@ pub const PARTITIONED: &str = "advice-partitioned";
 const TAKEOVERS: [&str; 1] = [wire::code::AGENT_NO_WRITER];
 /// The groups that `apply --recover-with` can restart from one member.
 const RECOVERABLE: [&str; 2] = ["etcd", "galera"];
-/// The most findings of hosts that are listed. The pages of the hosts have all.
+/// The maximum number of host findings that are listed. Each host's page lists all of its findings.
 const MAX_FINDINGS: usize = 20;
 const MAX_NAMES: usize = 10;
 
@@ -35,19 +35,19 @@ pub struct Advice {
 
 pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> {
     let general = |note: Note| Advice { host: None, text: texts.note(&note), note };
-    let planned: BTreeSet<&str> =
+    let in_maintenance: BTreeSet<&str> =
         maintenance(health).filter_map(|note| Some(note.args.get("host")?.as_str())).collect();
     let unreachable: Vec<&HostHealth> = health.hosts.iter().filter(|host| !host.reached).collect();
     // A host in maintenance is expected to be down, unless clients need it now.
     let missing =
-        unreachable.iter().filter(|host| health.state == State::Lost || !planned.contains(host.host.as_str()));
+        unreachable.iter().filter(|host| health.state == State::Lost || !in_maintenance.contains(host.host.as_str()));
     let (running, down): (Vec<&HostHealth>, Vec<&HostHealth>) =
         missing.copied().partition(|host| host.notes.iter().any(is_running));
     let names = |hosts: &[&HostHealth]| {
         let names: Vec<_> = hosts.iter().map(|host| host.host.to_string()).collect();
         words::list(texts, &names, MAX_NAMES)
     };
-    let about = |hosts: &[&HostHealth], note: Note| {
+    let advice_for = |hosts: &[&HostHealth], note: Note| {
         let note = note.with("hosts", names(hosts)).with("count", hosts.len()).with("lines", "quorate status");
         (!hosts.is_empty()).then(|| general(note))
     };
@@ -56,12 +56,12 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
         _ => Note::new("advice-bring-back"),
     };
     let mut all: Vec<_> = health.remarks.iter().filter(|note| is_caveat(note)).cloned().map(general).collect();
-    all.extend(about(&down, bring_back));
-    all.extend(about(&running, Note::new("advice-check-access")));
+    all.extend(advice_for(&down, bring_back));
+    all.extend(advice_for(&running, Note::new("advice-check-access")));
     // An unfinished change explains the findings of the components that it has not deployed yet.
     all.extend(health.owed.iter().cloned().map(general));
 
-    // While hosts are missing, a finding without a remedy of its own is a symptom of that.
+    // While hosts are unreachable, a finding without its own remedy is only a symptom of that.
     let is_cause = |it: &Advice| unreachable.is_empty() || it.text.contains('`') || it.note.args.contains_key("lines");
     let has_quorum = !health.components.iter().any(has_lost_quorum);
     let is_useful = |it: &Advice| is_cause(it) && (has_quorum || !TAKEOVERS.contains(&it.note.code.as_str()));
@@ -99,20 +99,21 @@ fn has_lost_quorum(group: &ComponentHealth) -> bool {
     RECOVERABLE.contains(&group.component.as_str()) && group.healthy == 0
 }
 
-/// The findings of components and of the platform, except on hosts that only give way to others for maintenance.
+/// The findings of components and of the platform, except on hosts that merely hand over their roles for maintenance.
 fn findings(health: &Health, texts: &Texts) -> Vec<Advice> {
     let yielding: BTreeSet<_> =
         health.hosts.iter().filter(|host| host.only_yields_roles()).map(|host| &host.host).collect();
-    let of_components = health.components.iter().flat_map(|component| &component.notes);
-    let of_platform = health.platform.iter().flat_map(|check| &check.notes);
+    let component_notes = health.components.iter().flat_map(|component| &component.notes);
+    let platform_notes = health.platform.iter().flat_map(|check| &check.notes);
     let mut listed = BTreeSet::new();
-    let notes = of_components.filter(|(host, _)| !yielding.contains(host)).chain(of_platform);
+    let notes = component_notes.filter(|(host, _)| !yielding.contains(host)).chain(platform_notes);
     let merged = distinct(notes.filter(|finding| listed.insert(*finding)), health, texts).into_iter();
     merged.map(|(host, note, text)| Advice { host: Some(host.clone()), note: note.clone(), text }).collect()
 }
 
-/// What remains if the unreachable hosts never return: a backup if they have all copies of the database, or else
-/// recovery from a survivor if a group has lost its quorum because at least half of its members are unreachable.
+/// The advice for the case that the unreachable hosts never return. If they have all copies of the database, restore a
+/// backup. Otherwise, if a group has lost its quorum because at least half of its members are unreachable, recover from
+/// a survivor.
 fn last_resort(cluster: &Cluster, health: &Health) -> Option<Note> {
     let is_reached = |name: &&HostName| health.hosts.iter().any(|host| host.reached && host.host == **name);
     let databases = cluster.database_members();
@@ -126,7 +127,7 @@ fn last_resort(cluster: &Cluster, health: &Health) -> Option<Note> {
     let members = groups().flat_map(|group| components::hosts_of(cluster, &group.component));
     let survivors: Vec<_> = members.map(|host| &host.name).filter(is_reached).collect();
     let candidates = survivors.iter().copied().filter(|name| !includes_galera || with_data.contains(name));
-    // One that is in both groups recovers both.
+    // Prefer a survivor that is in both groups, because it recovers both.
     let survivor = candidates.min_by_key(|name| {
         Reverse((survivors.iter().filter(|other| *other == name).count(), with_data.contains(name)))
     })?;

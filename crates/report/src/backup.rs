@@ -32,7 +32,7 @@ pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) -> Vec<Li
     lines
 }
 
-/// Everything except the sizes of the schemas.
+/// The result of a restore, without the sizes of the schemas.
 pub fn restored(restored: &Restored, texts: &Texts) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut add =
@@ -45,9 +45,9 @@ pub fn restored(restored: &Restored, texts: &Texts) -> Vec<Line> {
         ("seconds", seconds(restored.took_ms)),
     ];
     add(Tone::Good, "restore-done", &arguments);
-    if let Some(of) = &restored.binlogs_of {
+    if let Some(source) = &restored.binlogs_of {
         arguments.push(("binlogs", restored.binlogs.to_string()));
-        arguments.push(("of", of.clone()));
+        arguments.push(("of", source.clone()));
         arguments.push(("at", restored.reached_s.map_or_else(|| "-".to_owned(), |s| clock(s.saturating_mul(1000)))));
         add(Tone::Plain, "restore-replayed", &arguments);
     }
@@ -78,9 +78,12 @@ pub fn restored(restored: &Restored, texts: &Texts) -> Vec<Line> {
     if let Some(kept) = &restored.kept {
         add(Tone::Warning, "restore-kept", &[("schema", kept.clone())]);
     }
-    for one in &restored.dangling {
-        let arguments =
-            [("rows", one.rows.to_string()), ("table", one.table.clone()), ("refers", one.refers_to.clone())];
+    for dangling in &restored.dangling {
+        let arguments = [
+            ("rows", dangling.rows.to_string()),
+            ("table", dangling.table.clone()),
+            ("refers", dangling.refers_to.clone()),
+        ];
         add(Tone::Warning, "restore-dangling", &arguments);
     }
     for warning in &restored.warnings {

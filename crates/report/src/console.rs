@@ -1,4 +1,4 @@
-//! How to reach a cluster's read-only console.
+//! Instructions for accessing a cluster's read-only console.
 
 use std::path::Path;
 

@@ -8,8 +8,8 @@ use time::macros::date;
 /// A major and a minor version.
 type Series = (u32, u32);
 
-/// The published end of life of a project's series, oldest first. Series before the first have ended too. Those after the
-/// last have no date yet.
+/// The published end-of-life dates of a project's series, oldest first. Earlier series are past their end of life too.
+/// Later ones have no date yet.
 struct Schedule {
     project: &'static str,
     ends: &'static [(Series, Date)],
@@ -42,7 +42,8 @@ impl Schedule {
     }
 }
 
-/// One warning for all series that have ended. Distribution packages are left out: their vendor maintains them.
+/// One warning for all series that are past their end of life. Distribution packages are omitted, because their vendor
+/// maintains them.
 pub fn warning(cluster: &Cluster, today: Date, texts: &Texts) -> Option<String> {
     let ended = ended(cluster, today);
     (!ended.is_empty()).then(|| texts.get("end-of-life", &[("versions", ended.join(", "))]))

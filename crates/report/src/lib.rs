@@ -124,7 +124,7 @@ impl Tone {
 }
 
 /// A label with the symbol of its status.
-fn badge(tone: Tone, word: &str) -> Markup {
+fn badge(tone: Tone, label: &str) -> Markup {
     let class = format!("badge {}", tone.class());
-    html! { span class=(class) { span class="sign" aria-hidden="true" { (tone.sign()) } " " (word) } }
+    html! { span class=(class) { span class="sign" aria-hidden="true" { (tone.sign()) } " " (label) } }
 }

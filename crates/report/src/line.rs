@@ -11,7 +11,7 @@ pub struct Line {
     /// The identifier of the message, or the code of the note.
     pub code: String,
     pub text: String,
-    /// The host, step or trial that it is about.
+    /// The host, step or trial that the line is about.
     pub subject: Option<String>,
     /// Commands that fix the problem.
     pub commands: Vec<String>,

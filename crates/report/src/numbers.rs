@@ -72,8 +72,8 @@ pub fn grouped(digits: &str) -> String {
         return digits.to_owned();
     }
     let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (count - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (count - index).is_multiple_of(3) {
             text.push('\u{202f}');
         }
         text.push(digit);
@@ -96,13 +96,13 @@ mod tests {
     }
 
     #[test]
-    fn numbers_keep_three_digits() {
+    fn numbers_are_shown_with_three_significant_digits() {
         let shown = [0.0, 1.0, 0.01234, 123.4, 56_789.0, 0.000_012_34].map(significant);
         assert_eq!(shown, ["0", "1.00", "0.0123", "123", "5.68×10⁴", "1.23×10⁻⁵"]);
     }
 
     #[test]
-    fn long_numbers_are_grouped() {
+    fn long_numbers_get_thousands_separators() {
         assert_eq!(["1234", "12345", "1234567"].map(grouped), ["1234", "12\u{202f}345", "1\u{202f}234\u{202f}567"]);
     }
 }

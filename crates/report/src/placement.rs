@@ -1,4 +1,4 @@
-//! The placement of pods in words, for the terminal and the web console.
+//! Describes the placement of pods, for the terminal and the web console.
 
 use components::placement::{Effect, Placement, Workload};
 use messages::Texts;
@@ -8,7 +8,7 @@ use crate::words;
 
 const MAX_HOSTS: usize = 3;
 
-/// What the loss of hosts does to a workload.
+/// The effect of host failures on a workload.
 pub fn consequence(workload: &Workload, texts: &Texts) -> String {
     let effect = texts.plain(match workload.effect {
         None => return texts.plain("placement-effect-unavailable"),
@@ -26,12 +26,12 @@ pub fn reasons(workload: &Workload, texts: &Texts) -> String {
     workload.reasons().iter().map(|note| texts.note(note)).collect::<Vec<_>>().join(&texts.plain("page-semicolon"))
 }
 
-/// The totals, and what could not be read.
+/// The totals, and notes on the objects that could not be read.
 pub fn summary(placement: &Placement) -> Vec<Note> {
     summarize(placement, Note::new("placement-summary"))
 }
 
-/// The same below a list of all workloads, without the advice on how to list them.
+/// Like [`summary`], for use below a list of all workloads: it omits the hint on how to list them.
 pub fn summary_of_list(placement: &Placement) -> Vec<Note> {
     summarize(placement, Note::new("placement-totals"))
 }

@@ -32,9 +32,10 @@ pub fn remarks(plan: &Plan, texts: &Texts) -> Vec<Line> {
         let arguments = [("host", host.to_string()), ("keys", keys.join(", "))];
         lines.push(Line::new(Tone::Warning, "plan-leftovers", &arguments, texts));
     }
-    for left in &plan.differs {
-        let shown: Vec<_> = left.changes.iter().map(|c| format!("{} {} ({})", c.aspect, c.before, c.after)).collect();
-        let arguments = [("key", left.key.clone()), ("differences", shown.join(", "))];
+    for unchanged in &plan.differs {
+        let shown: Vec<_> =
+            unchanged.changes.iter().map(|c| format!("{} {} ({})", c.aspect, c.before, c.after)).collect();
+        let arguments = [("key", unchanged.key.clone()), ("differences", shown.join(", "))];
         lines.push(Line::new(Tone::Plain, "plan-differs", &arguments, texts));
     }
     lines.extend(plan.remarks.iter().map(|note| Line::of(Tone::Warning, note, texts)));
@@ -53,7 +54,7 @@ pub fn total(plan: &Plan, texts: &Texts) -> Option<Line> {
     (!plan.is_empty()).then(|| Line::new(Tone::Plain, id, &arguments, texts))
 }
 
-/// The kind of a change, as a word that does not depend on the language.
+/// The untranslated ID of a kind of change.
 pub fn kind_id(kind: ChangeKind) -> &'static str {
     match kind {
         ChangeKind::Create => "create",
@@ -67,7 +68,6 @@ pub fn kind_id(kind: ChangeKind) -> &'static str {
     }
 }
 
-/// The verb of a change.
 pub fn verb(change: &PlannedChange, texts: &Texts) -> String {
     // A database server that is not running cannot be queried, and may have the object already.
     let may_exist = change.kind == ChangeKind::Create && IN_DATABASE.iter().any(|kind| change.key.starts_with(kind));

@@ -1,4 +1,4 @@
-//! How a run ended: the steps that did not complete, with each reason once.
+//! The result of a run: the steps that did not complete, with each reason once.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,52 +9,52 @@ use wire::{Note, code};
 
 use crate::{Line, Tone};
 
-/// Whether a note says that the whole run ended, rather than something about its step.
+/// Whether a note reports that the whole run was aborted, rather than a problem of its step.
 pub fn is_run_abort(note: &Note) -> bool {
     [code::RUN_STOPPED, code::RUN_LOCK_LOST].contains(&note.code.as_str())
 }
 
 /// The root cause of a skipped step: the first step in its chain of dependencies that was not skipped.
 fn root<'r>(outcomes: &'r BTreeMap<String, StepOutcome>, step: &'r str) -> &'r str {
-    let mut at = step;
+    let mut current = step;
     // No chain is longer than the plan.
     for _ in 0..outcomes.len() {
-        match outcomes.get(at) {
-            Some(StepOutcome::Skipped { needs }) => at = needs,
+        match outcomes.get(current) {
+            Some(StepOutcome::Skipped { needs }) => current = needs,
             _ => break,
         }
     }
-    at
+    current
 }
 
-/// Whether all incomplete steps were only prevented by stopping the run, so that nothing needs fixing.
+/// Whether the only cause of the incomplete steps is that the operator stopped the run, so that nothing needs fixing.
 pub fn only_stopped(outcomes: &BTreeMap<String, StepOutcome>) -> bool {
     outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })).all(|(step, _)| {
         matches!(outcomes.get(root(outcomes, step)), Some(StepOutcome::Blocked(note)) if note.code == code::RUN_STOPPED)
     })
 }
 
-/// Failed steps are bad and blocked ones are warnings. Plain lines count the steps that did not start for one reason.
+/// Failed steps are errors, and blocked ones are warnings. Steps that did not start are counted in one line per reason.
 pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts) -> Vec<Line> {
     let mut lines = Vec::new();
-    let mut together: BTreeMap<String, usize> = BTreeMap::new();
+    let mut counts_by_reason: BTreeMap<String, usize> = BTreeMap::new();
     for (step, outcome) in outcomes {
         let root = root(outcomes, step);
-        let ended = match outcomes.get(root) {
+        let abort_reason = match outcomes.get(root) {
             Some(StepOutcome::Blocked(note)) if is_run_abort(note) => Some(texts.note(note)),
             _ => None,
         };
-        match (outcome, ended) {
+        match (outcome, abort_reason) {
             (StepOutcome::Done { .. }, _) => {}
-            (_, Some(why)) => *together.entry(why).or_default() += 1,
+            (_, Some(why)) => *counts_by_reason.entry(why).or_default() += 1,
             (StepOutcome::Skipped { .. }, None) => {
-                *together.entry(texts.get("step-skipped", &[("needs", root.to_owned())])).or_default() += 1;
+                *counts_by_reason.entry(texts.get("step-skipped", &[("needs", root.to_owned())])).or_default() += 1;
             }
             (StepOutcome::Failed(note), None) => lines.push(Line::of(Tone::Bad, note, texts).about(step)),
             (StepOutcome::Blocked(note), None) => lines.push(Line::of(Tone::Warning, note, texts).about(step)),
         }
     }
-    lines.extend(together.into_iter().map(|(why, steps)| {
+    lines.extend(counts_by_reason.into_iter().map(|(why, steps)| {
         Line::new(Tone::Plain, "steps-for-one-reason", &[("steps", steps.to_string()), ("why", why)], texts)
     }));
     lines
@@ -71,11 +71,11 @@ pub fn skipped_host(host: &HostName, note: &Note, texts: &Texts) -> Line {
 
 /// The components whose poor health is already explained: by an incomplete step, or by being `deferred` to a later run.
 pub fn explained<'a>(report: &'a Report, deferred: &[&'a str]) -> BTreeSet<&'a str> {
-    let open = report.outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. }));
-    open.filter_map(|(step, _)| step.split('/').next()).chain(deferred.iter().copied()).collect()
+    let incomplete = report.outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. }));
+    incomplete.filter_map(|(step, _)| step.split('/').next()).chain(deferred.iter().copied()).collect()
 }
 
-/// The last line, untranslated.
+/// The last line of a run's output, before translation.
 pub struct Conclusion {
     tone: Tone,
     id: &'static str,
@@ -83,7 +83,7 @@ pub struct Conclusion {
 }
 
 impl Conclusion {
-    /// It omits the advice on resuming if the workflow gives its own.
+    /// Omits the advice on resuming if the workflow gives its own.
     pub fn of(report: &Report, explains_resumption: bool) -> Self {
         let done = report.outcomes.values().filter(|o| matches!(o, StepOutcome::Done { .. })).count();
         let arguments = [

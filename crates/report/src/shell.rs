@@ -1,4 +1,4 @@
-//! Words of commands that an operator copies into a shell.
+//! Arguments of the commands that an operator copies into a shell.
 
 pub use wire::shell::quote;
 

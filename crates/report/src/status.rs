@@ -1,4 +1,4 @@
-//! How the cluster's health is presented, in the terminal and in the web console.
+//! The presentation of the cluster's health, shared by the terminal and the web console.
 
 use std::collections::BTreeMap;
 
@@ -25,25 +25,25 @@ pub fn distinct<'n>(
     texts: &Texts,
 ) -> Vec<(&'n HostName, &'n Note, String)> {
     let addresses: BTreeMap<_, _> = health.hosts.iter().map(|host| (&host.host, host.address.as_str())).collect();
-    let (mut places, mut groups) =
+    let (mut indexes, mut groups) =
         (BTreeMap::<String, usize>::new(), Vec::<((&HostName, &Note, String), Vec<&str>)>::new());
     for (host, note) in notes {
-        let words = texts.note(note);
-        let mut pattern = words.replace(host.as_str(), "\0");
+        let text = texts.note(note);
+        let mut pattern = text.replace(host.as_str(), "\0");
         if let Some(address) = addresses.get(host).filter(|address| !address.is_empty()) {
             pattern = pattern.replace(*address, "\0");
         }
-        let place = *places.entry(pattern).or_insert(groups.len());
-        match groups.get_mut(place) {
+        let index = *indexes.entry(pattern).or_insert(groups.len());
+        match groups.get_mut(index) {
             // Several probes of one host can fail in the same way.
             Some(((first, ..), others)) if *first == host || others.last() == Some(&host.as_str()) => {}
             Some((_, others)) => others.push(host.as_str()),
-            None => groups.push(((host, note, words), vec![])),
+            None => groups.push(((host, note, text), vec![])),
         }
     }
-    let merged = groups.into_iter().map(|((host, note, words), others)| match others.as_slice() {
-        [] => (host, note, words),
-        others => (host, note, texts.get("status-also-on", &[("what", words), ("others", others.join(", "))])),
+    let merged = groups.into_iter().map(|((host, note, text), others)| match others.as_slice() {
+        [] => (host, note, text),
+        others => (host, note, texts.get("status-also-on", &[("what", text), ("others", others.join(", "))])),
     });
     merged.collect()
 }
@@ -68,12 +68,12 @@ pub fn unreachable_members(component: &ComponentHealth, health: &Health, texts: 
 
 /// The unreachable host for which `node replace --lost` is suggested.
 pub fn possibly_lost(health: &Health) -> Option<&HostName> {
-    // During an outage, its own advice comes first. A host in maintenance is expected to return.
-    let rests = maintenance(health).next().is_some();
+    // During an outage, the advice on the outage comes first. A host in maintenance is expected to return.
+    let has_maintenance = maintenance(health).next().is_some();
     let removed =
         health.owed.iter().any(|note| [code::REMOVE_THEN_APPLY, code::REMOVAL_NOT_ENDED].contains(&note.code.as_str()));
-    let gone = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(is_running))?;
-    (health.state != State::Lost && !rests && !removed).then_some(&gone.host)
+    let unreachable = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(is_running))?;
+    (health.state != State::Lost && !has_maintenance && !removed).then_some(&unreachable.host)
 }
 
 /// Whether an unreachable host is running nevertheless: it is stalled, or the port, the key or the account is wrong.

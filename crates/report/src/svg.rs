@@ -24,39 +24,39 @@ pub fn width(text: &str, size: f64) -> f64 {
 }
 
 /// The text, shortened to this width.
-pub fn fit(text: &str, wide: f64, size: f64) -> String {
-    if width(text, size) <= wide {
+pub fn fit(text: &str, max_width: f64, size: f64) -> String {
+    if width(text, size) <= max_width {
         return text.to_owned();
     }
     let mut shown = String::new();
     for c in text.chars() {
         shown.push(c);
-        if width(&shown, size) + size > wide {
+        if width(&shown, size) + size > max_width {
             break;
         }
     }
     shown + "…"
 }
 
-/// Wraps a text to this width. If it needs more than `most` lines, the last one is truncated.
-pub fn wrap(text: &str, wide: f64, size: f64, most: usize) -> Vec<String> {
+/// Wraps a text to this width. If it needs more than `max_lines` lines, the last one is truncated.
+pub fn wrap(text: &str, max_width: f64, size: f64, max_lines: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let mut line = String::new();
     for piece in pieces(text) {
-        if !line.is_empty() && width(&line, size) + width(piece.trim_end(), size) > wide {
+        if !line.is_empty() && width(&line, size) + width(piece.trim_end(), size) > max_width {
             lines.push(std::mem::take(&mut line));
         }
         line.push_str(&piece);
     }
     lines.push(line);
-    if lines.len() > most {
-        let rest = lines.split_off(most.saturating_sub(1)).concat();
+    if lines.len() > max_lines {
+        let rest = lines.split_off(max_lines.saturating_sub(1)).concat();
         lines.push(rest);
     }
-    lines.into_iter().map(|l| fit(l.trim_end(), wide, size)).filter(|l| !l.is_empty()).collect()
+    lines.into_iter().map(|l| fit(l.trim_end(), max_width, size)).filter(|l| !l.is_empty()).collect()
 }
 
-/// Where lines may break: after spaces, and after every ideograph.
+/// Splits a text where lines may break: after spaces, and after every ideograph.
 fn pieces(text: &str) -> Vec<String> {
     let mut pieces = vec![String::new()];
     for c in text.chars() {
@@ -75,17 +75,22 @@ pub fn text(x: f64, y: f64, class: &str, content: &str) -> Markup {
     html! { text x=(at(x)) y=(at(y)) class=(class) { (content) } }
 }
 
-/// An SVG path.
 pub fn path(d: &str, class: &str) -> Markup {
     html! { path d=(d) class=(class) {} }
 }
 
 /// An SVG with a description for screen readers. It scrolls with the keyboard if it is wider than the page.
-pub fn drawing(id: &str, (wide, high): (f64, f64), title: &str, description: &str, content: &str) -> Markup {
-    let view = format!("0 0 {} {}", at(wide), at(high));
+pub fn drawing(
+    id: &str,
+    (total_width, total_height): (f64, f64),
+    title: &str,
+    description: &str,
+    content: &str,
+) -> Markup {
+    let view = format!("0 0 {} {}", at(total_width), at(total_height));
     html! {
         div class="drawing" role="region" tabindex="0" aria-label=(title) {
-            svg id=(id) xmlns="http://www.w3.org/2000/svg" viewBox=(view) width=(at(wide)) height=(at(high)) role="img"
+            svg id=(id) xmlns="http://www.w3.org/2000/svg" viewBox=(view) width=(at(total_width)) height=(at(total_height)) role="img"
                 aria-labelledby=(format!("{id}-title {id}-text")) {
                 title id=(format!("{id}-title")) { (title) }
                 desc id=(format!("{id}-text")) { (description) }

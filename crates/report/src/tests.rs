@@ -57,8 +57,8 @@ fn large(hosts: usize) -> Cluster {
 }
 
 fn survive_page(cluster: &Cluster, without: &[HostName], language: &str) -> String {
-    let question = SurveyOptions { without: without.to_vec(), ..SurveyOptions::default() };
-    let survey = survey(cluster, &question).unwrap();
+    let options = SurveyOptions { without: without.to_vec(), ..SurveyOptions::default() };
+    let survey = survey(cluster, &options).unwrap();
     let trees: Vec<_> = components::capabilities(cluster)
         .into_iter()
         .map(|(capability, rule)| {
@@ -76,9 +76,9 @@ fn survive_page(cluster: &Cluster, without: &[HostName], language: &str) -> Stri
     survive::page(cluster, &survey, &trees, &Texts::choose(Some(language)))
 }
 
-/// A trial that kills a host. With `wrong`, the database does not recover and loses writes.
-fn trial(round: usize, host: &str, wrong: bool) -> TrialReport {
-    let promise = |capability, serves| CapabilityPrediction {
+/// A trial that kills a host. With `fails`, the database does not recover and loses writes.
+fn trial(round: usize, host: &str, fails: bool) -> TrialReport {
+    let predict = |capability, serves| CapabilityPrediction {
         capability,
         expected: if serves { Expected::Serves } else { Expected::Lost },
     };
@@ -88,37 +88,37 @@ fn trial(round: usize, host: &str, wrong: bool) -> TrialReport {
         gap_ms: gap,
         gap_at_most_ms: gap.map(|g| g + 22.0),
     };
-    let gap = |from_ms: f64, long: f64| {
+    let gap = |from_ms: f64, gap_length: f64| {
         vec![
             Span { from_ms: 0.0, to_ms: from_ms, good: true },
-            Span { from_ms, to_ms: from_ms + long, good: false },
-            Span { from_ms: from_ms + long, to_ms: 41_000.0, good: true },
+            Span { from_ms, to_ms: from_ms + gap_length, good: false },
+            Span { from_ms: from_ms + gap_length, to_ms: 41_000.0, good: true },
         ]
     };
-    let long = if wrong { 20_400.0 } else { 1260.0 };
-    let database = if wrong { Observed::Lost } else { Observed::Served };
+    let gap_length = if fails { 20_400.0 } else { 1260.0 };
+    let database = if fails { Observed::Lost } else { Observed::Served };
     let observation = Observation {
         capabilities: vec![
             seen(Capability::Coordination, Observed::Served, None),
-            seen(Capability::Database, database, Some(long)),
+            seen(Capability::Database, database, Some(gap_length)),
             seen(Capability::Ingress, Observed::Served, Some(640.0)),
         ],
         data: DataObservation {
             acknowledged: 15_204,
-            lost: if wrong { (0..30).map(|n| format!("w-{host}-{n}")).collect() } else { vec![] },
+            lost: if fails { (0..30).map(|n| format!("w-{host}-{n}")).collect() } else { vec![] },
             unknown_written: 3,
             unknown_not_written: 1,
             ..DataObservation::default()
         },
         holders: HolderObservation {
             samples: 2100,
-            two_ms: if wrong { 4200 } else { 0 },
+            two_ms: if fails { 4200 } else { 0 },
             two_apart_ms: 0,
             ..Default::default()
         },
-        whole_after_ms: (!wrong).then_some(8400),
-        not_well: if wrong { vec![(host.to_string(), Note::new("etcd-no-leader"))] } else { vec![] },
-        residue: if wrong { vec![format!("nftables table of {host}")] } else { vec![] },
+        whole_after_ms: (!fails).then_some(8400),
+        not_well: if fails { vec![(host.to_string(), Note::new("etcd-no-leader"))] } else { vec![] },
+        residue: if fails { vec![format!("nftables table of {host}")] } else { vec![] },
     };
     let prediction = Prediction {
         serve_if_standby: vec![],
@@ -129,9 +129,9 @@ fn trial(round: usize, host: &str, wrong: bool) -> TrialReport {
             partition: None,
         },
         capabilities: vec![
-            promise(Capability::Coordination, true),
-            promise(Capability::Database, true),
-            promise(Capability::Ingress, true),
+            predict(Capability::Coordination, true),
+            predict(Capability::Database, true),
+            predict(Capability::Ingress, true),
         ],
         holders: Holders::One,
         reads: Reads::Current,
@@ -148,7 +148,7 @@ fn trial(round: usize, host: &str, wrong: bool) -> TrialReport {
             marks: vec![(5000.0, "inject".to_owned()), (25_000.0, "undo".to_owned()), (33_400.0, "whole".to_owned())],
             capabilities: vec![
                 (Capability::Coordination, vec![Span { from_ms: 0.0, to_ms: 41_000.0, good: true }]),
-                (Capability::Database, gap(5040.0, long)),
+                (Capability::Database, gap(5040.0, gap_length)),
                 (Capability::Ingress, gap(5020.0, 640.0)),
             ],
         },
@@ -202,8 +202,8 @@ fn assert_valid_page(name: &str, page: &str) {
         }
     }
     let without_namespace = page.replace("xmlns=\"http://www.w3.org/2000/svg\"", "");
-    for foreign in ["http://", "https://", "src=", "url(", "@import", "<script", "<link"] {
-        assert!(!without_namespace.contains(foreign), "{name} refers to something outside: {foreign}");
+    for external in ["http://", "https://", "src=", "url(", "@import", "<script", "<link"] {
+        assert!(!without_namespace.contains(external), "{name} refers to an external resource: {external}");
     }
     for untranslated in ["page-", "capability-", "component-"] {
         let at = page.find(untranslated).map(|at| &page[at..(at + 60).min(page.len())]);
@@ -213,9 +213,9 @@ fn assert_valid_page(name: &str, page: &str) {
         assert!(!parts(page, "<svg", "</svg>").iter().any(|d| d.contains(&format!("\"{number}"))), "{name}: {number}");
     }
     let ids: Vec<&str> = page.split(" id=\"").skip(1).filter_map(|r| r.split('"').next()).collect();
-    assert_eq!(ids.len(), ids.iter().collect::<BTreeSet<_>>().len(), "{name}: an id stands twice");
+    assert_eq!(ids.len(), ids.iter().collect::<BTreeSet<_>>().len(), "{name}: duplicate id");
     for link in page.split(" href=\"#").skip(1).filter_map(|r| r.split('"').next()) {
-        assert!(ids.contains(&link), "{name}: a link leads nowhere: {link}");
+        assert!(ids.contains(&link), "{name}: broken link: {link}");
     }
 }
 
@@ -250,7 +250,7 @@ fn drills_have_valid_pages_in_both_languages() {
 }
 
 #[test]
-fn both_languages_have_the_same_texts() {
+fn both_languages_have_the_same_message_ids() {
     let keys = |text: &str| -> BTreeSet<String> {
         text.lines().filter_map(|l| l.split_once(" = ")).map(|(key, _)| key.to_owned()).collect()
     };
@@ -285,14 +285,14 @@ fn names_from_files_are_escaped() {
 }
 
 #[test]
-fn a_thousand_hosts_stay_readable() {
+fn the_page_for_a_thousand_hosts_is_valid_and_small() {
     let page = survive_page(&large(1000), &[], "en");
     assert_valid_page("large", &page);
     assert!(page.len() < 600_000, "{} bytes", page.len());
 }
 
 #[test]
-fn long_drills_stay_bounded() {
+fn the_page_size_of_a_long_drill_is_bounded() {
     let mut one = trial(1, "node1", true);
     let flicker = |n: usize| Span { from_ms: n as f64, to_ms: n as f64 + 1.0, good: n.is_multiple_of(2) };
     one.timeline.capabilities[0].1 = (0..40_000).map(flicker).collect();

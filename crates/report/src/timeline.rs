@@ -36,13 +36,13 @@ pub fn entry(entry: &Entry, texts: &Texts) -> String {
 
 /// The text of an entry's note.
 pub fn event(note: &Note, texts: &Texts) -> String {
-    let whole = texts.note(note);
+    let text = texts.note(note);
     // The advice that follows a probe's finding is of no use later.
     let has_advice =
         ["history-member-failed-because", "history-failover", "history-writes-blocked", "history-alert-finding"]
             .contains(&note.code.as_str());
-    let end = [". ", "。", "\n"].iter().filter_map(|mark| whole.find(mark)).min().filter(|_| has_advice);
-    printable(&whole[..end.unwrap_or(whole.len())]).into_owned()
+    let end = [". ", "。", "\n"].iter().filter_map(|mark| text.find(mark)).min().filter(|_| has_advice);
+    printable(&text[..end.unwrap_or(text.len())]).into_owned()
 }
 
 /// Appends the entry's duration to the text of its note.

@@ -1,4 +1,4 @@
-//! The calculated failure tolerance in words, and how it differs between two cluster files.
+//! Describes the calculated failure tolerance, and compares it between two cluster files.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
@@ -7,7 +7,7 @@ use components::Capability;
 use messages::Texts;
 use survival::survey::{CapabilitySurvey, Survey};
 
-/// How many hosts may fail at once, and one by one if that is more.
+/// The number of hosts that may fail at once and, if it differs, the number that may fail one by one.
 pub fn margin(c: &CapabilitySurvey, texts: &Texts) -> String {
     if !c.works {
         return texts.plain("state-lost");
@@ -20,7 +20,7 @@ pub fn margin(c: &CapabilitySurvey, texts: &Texts) -> String {
     texts.get("margin-and-settled", &[("now", shown(c.margin)), ("settled", shown(c.margin_settled))])
 }
 
-/// A margin is `None` if that file lacks the capability.
+/// A capability's margin in two cluster files. `None` means that the file lacks the capability.
 pub struct Comparison {
     pub capability: Capability,
     pub before: Option<String>,

@@ -1,7 +1,7 @@
 //! Conflicts between the versions of Kubernetes and its `upstream` releases, found without hosts.
 //!
-//! The rules stay in the components, which are asked about an empty host. Any verdict on a version then follows from the
-//! cluster file alone.
+//! The rules stay in the components, which are evaluated for an empty host. Their findings on versions then depend only
+//! on the cluster file.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use components::{ClusterFacts, HostFacts, Severity, Start, kubernetes};
 use model::{Cluster, HostName};
 use wire::{Fact, FactQuery, Facts, Note};
 
-/// The components' other findings about an empty host say nothing about the real one.
+/// The components' other findings about an empty host do not apply to the real one.
 const VERSION_CONFLICT_CODES: [&str; 3] =
     ["kubernetes-etcd-old", "kubernetes-containerd", "kubernetes-containerd-unsupported"];
 
@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_file_alone_shows_conflicts_with_upstream_releases() {
+    fn etcd_and_containerd_version_conflicts_are_found_without_hosts() {
         let old_etcd = (Severity::Error, "kubernetes-etcd-old");
         let unsupported = (Severity::Warning, "kubernetes-containerd-unsupported");
         for (minor, etcd, containerd, expected) in [

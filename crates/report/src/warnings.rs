@@ -1,4 +1,4 @@
-//! The warnings about a valid cluster file, as the CLI and the web console word them.
+//! The wording of the warnings about a valid cluster file, shared by the CLI and the web console.
 
 use std::collections::BTreeMap;
 
@@ -6,9 +6,9 @@ use components::Severity;
 use messages::Texts;
 use model::Cluster;
 
-/// How many warnings or problems of one kind are shown.
+/// The maximum number of warnings or problems of one kind that are shown.
 pub const MAX_PER_KIND: usize = 5;
-/// How many items [`listed`] names.
+/// The maximum number of items that [`join_abbreviated`] shows.
 const MAX_LISTED: usize = 10;
 
 /// Likely mistakes in a valid file.
@@ -34,19 +34,19 @@ pub fn file_warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     warnings
         .extend(cluster.kubernetes_lacks.iter().map(|why| texts.get("note-kubernetes-lacks", &[("why", why.clone())])));
     warnings.extend(doubts(&cluster.warnings, texts));
-    let apart = cluster.disjoint_domain_kinds();
-    if !apart.is_empty() {
-        let kinds = listed(apart.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
+    let disjoint = cluster.disjoint_domain_kinds();
+    if !disjoint.is_empty() {
+        let kinds = listed(disjoint.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
         warnings.push(texts.get("failure-domain-kinds", &[("kinds", kinds)]));
     }
     warnings
 }
 
 /// The first few warnings of each kind, and the number of the others.
-pub fn doubts(doubts: &[model::FileWarning], texts: &Texts) -> Vec<String> {
+pub fn doubts(all: &[model::FileWarning], texts: &Texts) -> Vec<String> {
     let (mut warnings, mut counts) = (Vec::new(), BTreeMap::<String, usize>::new());
-    for doubt in doubts {
-        let (id, arguments) = match doubt {
+    for warning in all {
+        let (id, arguments) = match warning {
             model::FileWarning::EmptyTls(endpoint) => ("tls-empty".to_owned(), vec![("endpoint", endpoint.clone())]),
             model::FileWarning::NoAddress(name) => ("no-address".to_owned(), vec![("name", name.clone())]),
             model::FileWarning::NoValue(key, line) => {
@@ -58,12 +58,12 @@ pub fn doubts(doubts: &[model::FileWarning], texts: &Texts) -> Vec<String> {
         *count += 1;
         warnings.extend((*count <= MAX_PER_KIND).then(|| texts.get(&id, &arguments)));
     }
-    let more = doubts.len() - warnings.len();
+    let more = all.len() - warnings.len();
     warnings.extend((more > 0).then(|| texts.get("doubts-more", &[("count", more.to_string())])));
     warnings
 }
 
-/// What the components' preflight finds without hosts.
+/// The components' preflight warnings that need no hosts.
 pub fn component_warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     let found = components::all().iter().flat_map(|component| component.preflight().file_findings(cluster));
     let warnings = found.filter(|(severity, _)| *severity != Severity::Info).map(|(_, note)| texts.note(&note));
@@ -79,7 +79,7 @@ pub fn component_warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
 }
 
 /// Joins the first few items, with an ellipsis if there are more.
-pub fn listed(words: impl ExactSizeIterator<Item = String>) -> String {
-    let more = if words.len() > MAX_LISTED { ", …" } else { "" };
-    words.take(MAX_LISTED).collect::<Vec<_>>().join(", ") + more
+pub fn listed(items: impl ExactSizeIterator<Item = String>) -> String {
+    let more = if items.len() > MAX_LISTED { ", …" } else { "" };
+    items.take(MAX_LISTED).collect::<Vec<_>>().join(", ") + more
 }

@@ -31,7 +31,7 @@ pub fn loss(texts: &Texts, loss: &Loss) -> String {
         ),
         Loss::Domain { kind, name } => texts.get("page-loss-domain", &[("kind", kind.clone()), ("name", name.clone())]),
         Loss::Cut { kind, name } => texts.get("page-loss-cut", &[("kind", kind.clone()), ("name", name.clone())]),
-        Loss::Outside(what) => texts.get("page-loss-outside", &[("what", what.clone())]),
+        Loss::Outside(dependency) => texts.get("page-loss-outside", &[("what", dependency.clone())]),
     }
 }
 
@@ -40,36 +40,36 @@ pub fn losses(texts: &Texts, set: &[Loss]) -> String {
     set.iter().map(|l| loss(texts, l)).collect::<Vec<_>>().join(" + ")
 }
 
-/// A list, cut off after `most` items with the number of those left out.
-pub fn list(texts: &Texts, items: &[String], most: usize) -> String {
-    let shown = items.iter().take(most).cloned().collect::<Vec<_>>().join(&texts.plain("page-list-separator"));
-    match items.len().saturating_sub(most) {
+/// A list, cut off after `max_items` items with the number of those left out.
+pub fn list(texts: &Texts, items: &[String], max_items: usize) -> String {
+    let shown = items.iter().take(max_items).cloned().collect::<Vec<_>>().join(&texts.plain("page-list-separator"));
+    match items.len().saturating_sub(max_items) {
         0 => shown,
         rest => texts.get("page-list-more", &[("list", shown), ("count", rest.to_string())]),
     }
 }
 
 /// The names of capabilities.
-pub fn capabilities(texts: &Texts, which: impl IntoIterator<Item = Capability>) -> String {
-    let names: Vec<_> = which.into_iter().map(|c| capability(texts, c)).collect();
+pub fn capabilities(texts: &Texts, capabilities: impl IntoIterator<Item = Capability>) -> String {
+    let names: Vec<_> = capabilities.into_iter().map(|c| capability(texts, c)).collect();
     list(texts, &names, names.len())
 }
 
-/// What to do about a single point of failure in this component.
+/// The remedy for a single point of failure in this component.
 pub fn remedy(texts: &Texts, component: &str) -> Option<String> {
     known(texts, &format!("page-remedy-{component}"))
 }
 
-/// How to remove a single point of failure. `components` run only on the lost host.
+/// The remedies for a single point of failure. `components` run only on the lost host.
 pub fn remedies(texts: &Texts, loss: &Loss, components: &BTreeSet<String>) -> Vec<String> {
-    let of = |component: &String| remedy(texts, component);
+    let remedy_for = |component: &String| remedy(texts, component);
     match loss {
         Loss::Host(_) => {
-            let found: BTreeSet<String> = components.iter().filter_map(of).collect();
+            let found: BTreeSet<String> = components.iter().filter_map(remedy_for).collect();
             if found.is_empty() { vec![texts.plain("page-remedy-host")] } else { found.into_iter().collect() }
         }
         Loss::Component { component, .. } => {
-            vec![of(component).unwrap_or_else(|| texts.plain("page-remedy-component"))]
+            vec![remedy_for(component).unwrap_or_else(|| texts.plain("page-remedy-component"))]
         }
         Loss::Domain { kind, .. } => vec![texts.get("page-remedy-domain", &[("kind", kind.clone())])],
         Loss::Cut { kind, .. } => vec![texts.get("page-remedy-cut", &[("kind", kind.clone())])],

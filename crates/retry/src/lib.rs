@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_success_ends_the_attempts() {
+    fn retrying_stops_at_the_first_success() {
         let mut results = [None, None, Some(1), Some(2)].into_iter();
         assert_eq!(Retry::new(LONG, SHORT).until_some(|| results.next().flatten()), Some(1));
     }

@@ -2,11 +2,9 @@
 
 use wire::{JournalEntry, Note};
 
-/// How a step ended.
 #[derive(Clone, Debug, PartialEq, serde::Serialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum StepOutcome {
-    /// What was changed, and how long it took in milliseconds.
     Done {
         changed: Vec<String>,
         took_ms: u64,
@@ -20,7 +18,6 @@ pub enum StepOutcome {
     },
 }
 
-/// A progress event for the front end.
 #[derive(Clone, Debug, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Event {
@@ -37,8 +34,8 @@ pub enum Event {
         step: String,
         note: Note,
     },
-    /// The counts of the healing and the transfers that a step waits for; without a step, the command itself waits. They
-    /// replace the previous ones of the same wait, and are empty when it ends.
+    /// The progress of the healing and transfers that a step waits for, or the command itself if `step` is `None`. Each
+    /// event replaces the previous one of the same wait. `notes` is empty when the wait ends.
     Transfers {
         step: Option<String>,
         notes: Vec<Note>,

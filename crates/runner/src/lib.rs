@@ -32,14 +32,14 @@ pub enum Error {
     Hosts(Vec<ssh::Error>),
     #[error("{0}")]
     Noted(wire::Note),
-    /// An error from a host whose note does not name that host.
+    /// An error from a host whose note does not mention that host.
     #[error("{host}: {note}")]
     AtHost { host: model::HostName, note: wire::Note },
     #[error("{what} {}: {source}", path.display())]
     File { what: &'static str, path: std::path::PathBuf, source: std::io::Error },
     #[error("the cluster's certificates: {0}")]
     Pki(#[from] pki::Error),
-    /// A new cluster would be bootstrapped on hosts that are not ready for it; nothing was changed.
+    /// Preflight failed. Nothing was changed.
     #[error("the hosts are not ready")]
     NotReady(Vec<planner::preflight::Finding>),
     #[error("the plan is invalid and was not applied: {0}")]

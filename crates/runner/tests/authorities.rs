@@ -15,16 +15,16 @@ use wire::encryption::{KEYRING, Keyring};
 use wire::kubernetes::{AUTHORITIES, CA, CLIENT_CA, ETCD_CA, SIGNING, WITH_SNAPSHOTS, secret};
 use wire::state::ClusterSecrets;
 
-fn accepts(stem: &str, by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
+fn accepts(stem: &str, verifier: &ClusterSecrets, issuer: &ClusterSecrets) -> bool {
     let holder = Subject::client("somebody", None);
-    let issued = issue(&authority(of, stem).unwrap(), holder, None, OffsetDateTime::now_utc()).unwrap();
-    pki::split_certificates(&authority(by, stem).unwrap().certificate)
-        .any(|one| valid_until(&issued.chain, one).is_some())
+    let issued = issue(&authority(issuer, stem).unwrap(), holder, None, OffsetDateTime::now_utc()).unwrap();
+    pki::split_certificates(&authority(verifier, stem).unwrap().certificate)
+        .any(|root| valid_until(&issued.chain, root).is_some())
 }
 
-fn takes_tokens(by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
-    let public = public_key(&of.passwords[&secret(SIGNING[0])]).unwrap();
-    by.passwords[&secret(SIGNING[1])].expose().contains(&public)
+fn takes_tokens(verifier: &ClusterSecrets, issuer: &ClusterSecrets) -> bool {
+    let public = public_key(&issuer.passwords[&secret(SIGNING[0])]).unwrap();
+    verifier.passwords[&secret(SIGNING[1])].expose().contains(&public)
 }
 
 #[test]
@@ -32,7 +32,7 @@ fn a_rotation_distrusts_exposed_cas_without_breaking_trust_between_phases() {
     let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
     let mut first = runner::credentials::secrets::generate(&cluster, now).unwrap().0;
     complete(&cluster, &mut first, &BTreeMap::new(), now).unwrap();
-    for (host, gone) in [("node1", &AUTHORITIES[..]), ("node5", &[CLIENT_CA]), ("no-node", &[])] {
+    for (host, exposed) in [("node1", &AUTHORITIES[..]), ("node5", &[CLIENT_CA]), ("no-node", &[])] {
         let mut secrets = first.clone();
         expose(&mut secrets, |own| (own.known_to)(&cluster, &[host.into()]));
         for step in 1..=3 {
@@ -43,21 +43,21 @@ fn a_rotation_distrusts_exposed_cas_without_breaking_trust_between_phases() {
             let both_ways = |stem| accepts(stem, &before, &secrets) && accepts(stem, &secrets, &before);
             assert!(AUTHORITIES.into_iter().all(both_ways), "{host}, step {step}");
             assert!(takes_tokens(&before, &secrets) && takes_tokens(&secrets, &before), "{host}, step {step}");
-            assert_eq!(in_rotation(&secrets), if step < 3 { gone } else { &[] });
+            assert_eq!(in_rotation(&secrets), if step < 3 { exposed } else { &[] });
             let with_snapshot = Authorities::of(&secrets).unwrap();
             assert_eq!(Authorities::read(&with_snapshot.text()), Some(with_snapshot));
         }
         let refused: Vec<_> = AUTHORITIES.into_iter().filter(|stem| !accepts(stem, &secrets, &first)).collect();
-        assert_eq!(refused, gone, "{host}");
-        assert_eq!(takes_tokens(&secrets, &first), !gone.contains(&CA), "{host}");
-        let former = gone.contains(&CA).then(|| Authorities::of(&first).unwrap().mark().to_owned());
+        assert_eq!(refused, exposed, "{host}");
+        assert_eq!(takes_tokens(&secrets, &first), !exposed.contains(&CA), "{host}");
+        let former = exposed.contains(&CA).then(|| Authorities::of(&first).unwrap().mark().to_owned());
         assert_eq!(former_marks(&secrets), Vec::from_iter(former), "{host}");
         assert!(secrets.exposed.is_empty() && secrets.passwords.keys().eq(first.passwords.keys()));
     }
 }
 
 #[test]
-fn encryption_keys_are_retired_only_for_the_current_one_and_return_with_a_snapshot() {
+fn retiring_encryption_keys_needs_the_current_key_and_a_snapshot_restores_them() {
     let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
     let mut secrets = runner::credentials::secrets::generate(&cluster, now).unwrap().0;
     complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
@@ -88,7 +88,9 @@ fn the_cas_of_a_snapshot_are_imported_completely_or_not_at_all() {
     let ((lost, _), (own, mut secrets)) = (fresh(), fresh());
     assert_eq!(Authorities::read(&lost.text()).as_ref(), Some(&lost));
     assert_ne!(lost.mark(), own.mark());
-    let files = |of: &Authorities| serde_json::from_str::<BTreeMap<String, String>>(of.text().expose()).unwrap();
+    let files = |authorities: &Authorities| {
+        serde_json::from_str::<BTreeMap<String, String>>(authorities.text().expose()).unwrap()
+    };
     let read = |files| Authorities::read(&Secret::new(serde_json::to_string(&files).unwrap()));
     for name in WITH_SNAPSHOTS {
         let mut mixed = files(&lost);
@@ -97,9 +99,9 @@ fn the_cas_of_a_snapshot_are_imported_completely_or_not_at_all() {
     }
     let mut earlier = files(&lost);
     earlier.retain(|name, _| !name.starts_with(CLIENT_CA));
-    assert_eq!(read(earlier).as_ref(), Some(&lost), "those of an earlier version");
-    let of_etcd = |secrets: &ClusterSecrets| authority(secrets, ETCD_CA).unwrap().certificate;
-    let before = of_etcd(&secrets);
+    assert_eq!(read(earlier).as_ref(), Some(&lost), "the CAs of an earlier version");
+    let etcd_ca = |secrets: &ClusterSecrets| authority(secrets, ETCD_CA).unwrap().certificate;
+    let before = etcd_ca(&secrets);
     complete(&cluster, &mut secrets, &lost.given().collect(), now).unwrap();
-    assert_eq!((Authorities::of(&secrets), of_etcd(&secrets)), (Some(lost), before));
+    assert_eq!((Authorities::of(&secrets), etcd_ca(&secrets)), (Some(lost), before));
 }

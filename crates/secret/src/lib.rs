@@ -13,14 +13,14 @@ pub use self::redact::{REDACTED, Redactor, is_sensitive_name};
 /// A password, passphrase or token.
 ///
 /// `Debug` and `Display` show asterisks, the memory is overwritten on drop, and the text is read only through
-/// [`Secret::expose`], which is what a review looks for.
+/// [`Secret::expose`], so that reviewers can find every use.
 ///
 /// It serializes as the plain text: only frames inside an encrypted connection and files of mode 0600 may carry it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Secret(Zeroizing<String>);
 
 impl Secret {
-    /// Takes over `text`; no copy of it remains with the caller.
+    /// Takes ownership of `text`, so that the caller keeps no copy.
     pub fn new(text: String) -> Self {
         Self(Zeroizing::new(text))
     }
@@ -60,13 +60,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn is_never_printed() {
+    fn a_secret_is_masked_in_display_and_debug() {
         let secret = Secret::new("hunter2".into());
         assert_eq!(format!("{secret} {secret:?} {:?}", Some(&secret)), "*** Secret(***) Some(Secret(***))");
     }
 
     #[test]
-    fn serializes_as_plain_text() {
+    fn a_secret_serializes_as_plain_text() {
         let text = serde_json::to_string(&Secret::new("hunter2".into())).unwrap();
         assert_eq!(text, "\"hunter2\"");
         assert_eq!(serde_json::from_str::<Secret>(&text).unwrap().expose(), "hunter2");

@@ -45,11 +45,11 @@ pub fn sign_index(key: &Ed25519KeyPair, index: &[u8]) -> String {
 
 /// Whether this signer has signed this index.
 pub fn has_signed(signer: &str, index: &[u8], signature: &str) -> bool {
-    let Some(((public, own), signature)) = parse_signer(signer).zip(STANDARD.decode(signature).ok()) else {
+    let Some(((public, self_signature), signature)) = parse_signer(signer).zip(STANDARD.decode(signature).ok()) else {
         return false;
     };
     let key = UnparsedPublicKey::new(&ED25519, &public);
-    key.verify(&hash(&public, USER_CERTIFICATION, &certification_data(&public)), &own).is_ok()
+    key.verify(&hash(&public, USER_CERTIFICATION, &certification_data(&public)), &self_signature).is_ok()
         && key.verify(&index_message(index), &signature).is_ok()
 }
 
@@ -58,15 +58,22 @@ fn index_message(index: &[u8]) -> Vec<u8> {
     [b"quorate bundle index ", digest(&SHA256, index).as_ref()].concat()
 }
 
-/// The signer's key for apt.
+/// The signer's public key as an ASCII-armoured keyring for apt.
 pub fn keyring(signer: &str) -> Option<String> {
-    let (public, own) = parse_signer(signer)?;
-    let own =
-        signature(&public, USER_CERTIFICATION, &hash(&public, USER_CERTIFICATION, &certification_data(&public)), &own);
-    Some(armour("PUBLIC KEY BLOCK", &[packet(PUBLIC_KEY, &key_body(&public)), packet(USER_ID, USER), own].concat()))
+    let (public, self_signature) = parse_signer(signer)?;
+    let self_signature = signature(
+        &public,
+        USER_CERTIFICATION,
+        &hash(&public, USER_CERTIFICATION, &certification_data(&public)),
+        &self_signature,
+    );
+    Some(armour(
+        "PUBLIC KEY BLOCK",
+        &[packet(PUBLIC_KEY, &key_body(&public)), packet(USER_ID, USER), self_signature].concat(),
+    ))
 }
 
-/// A Release file as InRelease. None of its lines begins with a hyphen or ends with a space.
+/// Clear-signs a Release file as InRelease. No line of `release` may begin with a hyphen or end with a space.
 pub fn in_release(key: &Ed25519KeyPair, release: &str) -> String {
     let (public, text) = (key.public_key().as_ref(), release.trim_end());
     let hash = hash(public, TEXT_SIGNATURE, text.replace('\n', "\r\n").as_bytes());
@@ -76,8 +83,8 @@ pub fn in_release(key: &Ed25519KeyPair, release: &str) -> String {
 
 fn parse_signer(signer: &str) -> Option<(Vec<u8>, Vec<u8>)> {
     let mut public = STANDARD.decode(signer).ok().filter(|bytes| bytes.len() == 96)?;
-    let own = public.split_off(32);
-    Some((public, own))
+    let self_signature = public.split_off(32);
+    Some((public, self_signature))
 }
 
 fn key_body(public: &[u8]) -> Vec<u8> {
@@ -135,13 +142,13 @@ fn packet(kind: u8, body: &[u8]) -> Vec<u8> {
     [&[0x81 | kind << 2][..], &length_prefixed(body)].concat()
 }
 
-fn armour(what: &str, bytes: &[u8]) -> String {
-    let step = |sum: u32, _| if sum & 0x80_0000 == 0 { sum << 1 } else { sum << 1 ^ 0x186_4cfb };
-    let sum = bytes.iter().fold(0xb7_04ce, |sum, byte| (0..8).fold(sum ^ u32::from(*byte) << 16, step));
+fn armour(label: &str, bytes: &[u8]) -> String {
+    let step = |crc: u32, _| if crc & 0x80_0000 == 0 { crc << 1 } else { crc << 1 ^ 0x186_4cfb };
+    let crc = bytes.iter().fold(0xb7_04ce, |crc, byte| (0..8).fold(crc ^ u32::from(*byte) << 16, step));
     let lines: String = bytes.chunks(48).map(|line| STANDARD.encode(line) + "\n").collect();
     format!(
-        "-----BEGIN PGP {what}-----\n\n{lines}={}\n-----END PGP {what}-----\n",
-        STANDARD.encode(&sum.to_be_bytes()[1..])
+        "-----BEGIN PGP {label}-----\n\n{lines}={}\n-----END PGP {label}-----\n",
+        STANDARD.encode(&crc.to_be_bytes()[1..])
     )
 }
 

@@ -34,18 +34,19 @@ impl Agent {
         let Some(socket) = socket else { return Self::None };
         let listing = async { AgentClient::connect_uds(&socket).await?.request_identities().await };
         match with_timeout(LIST_TIMEOUT, listing).await {
-            Some(Ok(held)) => Self::Available(socket.into(), held),
+            Some(Ok(identities)) => Self::Available(socket.into(), identities),
             Some(Err(error)) => Self::Unresponsive(error.to_string()),
             None => Self::Unresponsive(format!("{} s", LIST_TIMEOUT.as_secs())),
         }
     }
 
-    /// All identities, or those with the public key `of`. Certificates come first, as with `ssh`.
-    pub(crate) fn keys(&self, of: Option<&PublicKey>) -> Vec<(Arc<Path>, AgentIdentity)> {
-        let Self::Available(socket, held) = self else { return Vec::new() };
-        let wanted =
-            |identity: &&AgentIdentity| of.is_none_or(|public| identity.public_key().key_data() == public.key_data());
-        let mut keys: Vec<_> = held.iter().filter(wanted).map(|i| (socket.clone(), i.clone())).collect();
+    /// All identities, or only those with `public_key`. Certificates come first, as with `ssh`.
+    pub(crate) fn keys(&self, public_key: Option<&PublicKey>) -> Vec<(Arc<Path>, AgentIdentity)> {
+        let Self::Available(socket, identities) = self else { return Vec::new() };
+        let wanted = |identity: &&AgentIdentity| {
+            public_key.is_none_or(|public| identity.public_key().key_data() == public.key_data())
+        };
+        let mut keys: Vec<_> = identities.iter().filter(wanted).map(|i| (socket.clone(), i.clone())).collect();
         keys.sort_by_key(|(_, identity)| matches!(identity, AgentIdentity::PublicKey { .. }));
         keys
     }

@@ -73,7 +73,7 @@ async fn offer_keys(
     let lost = |error: russh::Error| Error::Lost { host: host(), reason: external_note(error) };
     let user = &target.user;
     let mut last = AuthResult::Failure { remaining_methods: MethodSet::empty(), partial_success: false };
-    let mut not_signed = None;
+    let mut signing_error = None;
     for identity in keys {
         let result = match &identity.key {
             Key::File(key) => {
@@ -85,8 +85,8 @@ async fn offer_keys(
                 let hash = rsa_hash(handle, &key.algorithm()).await;
                 handle.authenticate_certificate_with(user, (**certificate).clone(), hash, &mut FileSigner(key)).await
             }
-            Key::Agent(socket, held, certificate) => {
-                log_in_with_agent(handle, user, socket, held, certificate.as_deref(), pending).await
+            Key::Agent(socket, identity_in_agent, certificate) => {
+                log_in_with_agent(handle, user, socket, identity_in_agent, certificate.as_deref(), pending).await
             }
         };
         last = match result {
@@ -94,7 +94,7 @@ async fn offer_keys(
             Err(AgentAuthError::Send(error)) => return Err(Error::Lost { host: host(), reason: external_note(error) }),
             Err(AgentAuthError::Key(error)) => {
                 let (key, reason) = (identity.name.clone(), external_note(error));
-                not_signed.get_or_insert(Error::NotSigned { host: host(), key, reason });
+                signing_error.get_or_insert(Error::NotSigned { host: host(), key, reason });
                 continue;
             }
         };
@@ -105,23 +105,23 @@ async fn offer_keys(
         }
     }
     // A signing failure takes precedence over refusals, because the server would have accepted that key.
-    not_signed.map_or(Ok(last), Err)
+    signing_error.map_or(Ok(last), Err)
 }
 
 async fn log_in_with_agent(
     handle: &mut Handle<Verifier>,
     user: &str,
     socket: &Path,
-    held: &AgentIdentity,
+    identity: &AgentIdentity,
     certificate: Option<&Certificate>,
     pending: &PendingSignatures,
 ) -> Result<AuthResult, AgentAuthError> {
     let mut agent =
-        AgentSigner::connect(socket, held.clone(), handle, pending.clone()).await.map_err(AgentAuthError::Key)?;
-    let hash = rsa_hash(handle, &held.public_key().algorithm()).await;
+        AgentSigner::connect(socket, identity.clone(), handle, pending.clone()).await.map_err(AgentAuthError::Key)?;
+    let hash = rsa_hash(handle, &identity.public_key().algorithm()).await;
     match certificate {
         Some(certificate) => handle.authenticate_certificate_with(user, certificate.clone(), hash, &mut agent).await,
-        None => handle.authenticate_publickey_with(user, held.public_key().into_owned(), hash, &mut agent).await,
+        None => handle.authenticate_publickey_with(user, identity.public_key().into_owned(), hash, &mut agent).await,
     }
 }
 

@@ -14,10 +14,10 @@ pub(crate) const PROMPT: &str = "quorate-sudo-password:";
 
 const SCRIPT: &str = include_str!("bootstrap.sh");
 
-/// The remote command. The host selects the binary, so that its architecture costs no round trip.
+/// The remote command. The host selects the binary, so that detecting its architecture needs no round trip.
 pub(crate) fn command(binaries: &HostBinaries, dir: &str, sudo: Option<&Sudo>) -> Result<String, Error> {
-    let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '/' | '.' | '_' | '-');
-    if !dir.starts_with('/') || !dir.chars().all(plain) {
+    let is_safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '/' | '.' | '_' | '-');
+    if !dir.starts_with('/') || !dir.chars().all(is_safe) {
         return Err(Error::Input(Note::new("ssh-helper-directory").with("directory", dir)));
     }
     let script: String = SCRIPT.lines().filter(|line| !line.starts_with('#')).map(|line| format!("{line}\n")).collect();
@@ -28,9 +28,9 @@ pub(crate) fn command(binaries: &HostBinaries, dir: &str, sudo: Option<&Sudo>) -
     Ok(format!("{}sh -c '{script}'", as_root(sudo)))
 }
 
-fn case_branch(program: &Program) -> String {
-    let pattern = program.architecture().unwrap_or("*");
-    let (sha256, size, hashes_itself) = (program.sha256(), program.size(), program.hashes_itself());
+fn case_branch(binary: &Program) -> String {
+    let pattern = binary.architecture().unwrap_or("*");
+    let (sha256, size, hashes_itself) = (binary.sha256(), binary.size(), binary.hashes_itself());
     format!("{pattern}) sha256={sha256} size={size} hashes_itself={hashes_itself} ;;")
 }
 
@@ -60,13 +60,13 @@ pub(crate) struct Ready {
     pub is_installed: bool,
 }
 
-/// Finds the first line that begins with `word`, skipping any login shell output. Returns the rest of that line and the
-/// number of bytes consumed.
-pub(crate) fn find_line(text: &[u8], word: &str) -> Option<(String, usize)> {
+/// Finds the first line that begins with `prefix`, skipping any login shell output. Returns the rest of that line and
+/// the number of bytes consumed.
+pub(crate) fn find_line(text: &[u8], prefix: &str) -> Option<(String, usize)> {
     let mut start = 0;
     for (end, _) in text.iter().enumerate().filter(|(_, byte)| **byte == b'\n') {
         let line = text.get(start..end)?;
-        if let Some(rest) = line.strip_prefix(word.as_bytes()) {
+        if let Some(rest) = line.strip_prefix(prefix.as_bytes()) {
             return Some((String::from_utf8_lossy(rest).trim().to_owned(), end + 1));
         }
         start = end + 1;
@@ -162,10 +162,10 @@ mod tests {
     }
 
     #[test]
-    fn survives_one_level_of_quoting_and_holds_no_secret() {
-        let program = Program::new(b"x".as_slice());
+    fn the_bootstrap_command_is_safely_quoted_and_contains_no_secret() {
+        let binary = Program::new(b"x".as_slice());
         let sudo = Sudo::Password(Secret::new("hunter2".into()));
-        let command = command(&HostBinaries::from(&program), "/var/lib/quorate/bin", Some(&sudo)).unwrap();
+        let command = command(&HostBinaries::from(&binary), "/var/lib/quorate/bin", Some(&sudo)).unwrap();
         assert_eq!(command.matches('\'').count(), 2);
         assert!(!command.contains("\\\\") && !command.contains("\\'"));
         assert!(!command.contains("hunter2") && !command.contains("@BINARIES") && !command.contains("@DIR"));
@@ -184,18 +184,18 @@ mod tests {
 
     #[rstest]
     #[case::plain("\nquorate-ready 0 x86_64 have\n", Some((true, true)))]
-    #[case::profile_talks("hello\nwelcome\nquorate-ready 0 x86_64 need\n", Some((true, false)))]
+    #[case::profile_output("hello\nwelcome\nquorate-ready 0 x86_64 need\n", Some((true, false)))]
     #[case::not_root("\nquorate-ready 1000 x86_64 need\n", Some((false, false)))]
-    #[case::half("\nquorate-ready 0 x86", None)]
+    #[case::partial_line("\nquorate-ready 0 x86", None)]
     #[case::within_a_line("a quorate-ready 0 x86_64 have\n", None)]
-    #[case::no_words("quorate-ready\n", None)]
+    #[case::no_fields("quorate-ready\n", None)]
     fn ready_line_is_found(#[case] text: &str, #[case] expected: Option<(bool, bool)>) {
         let ready = find_line(text.as_bytes(), "quorate-ready").and_then(|(rest, _)| Ready::parse(&rest));
         assert_eq!(ready.map(|r| (r.root, r.is_installed)), expected);
     }
 
     #[test]
-    fn what_follows_the_line_is_kept() {
+    fn output_after_the_ready_line_is_not_consumed() {
         let text = b"noise\nquorate-ready 0 x86_64 have\n\0\0\0\x01a";
         let (_, used) = find_line(text, "quorate-ready").unwrap();
         assert_eq!(&text[used..], b"\0\0\0\x01a");
@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn a_closed_account_is_quoted() {
+    fn the_error_for_a_nologin_account_includes_the_shell_output() {
         let error = diagnose(&target(None), Exit::Status(1), "This account is currently not available.\n", "");
         assert_eq!(
             error.to_string(),

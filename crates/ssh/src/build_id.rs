@@ -1,4 +1,4 @@
-//! The identity by which the binaries of one release recognise each other across architectures.
+//! The build ID, which identifies the binaries of one release across architectures.
 
 use memchr::memmem;
 
@@ -24,7 +24,7 @@ impl BuildId {
         self.id
     }
 
-    /// The identity that is embedded in another binary.
+    /// The build ID that is embedded in another binary.
     pub(crate) fn find_in<'a>(&self, binary: &'a [u8]) -> Option<&'a str> {
         memmem::find_iter(binary, self.prefix).find_map(|start| parse(binary.get(start + self.prefix.len()..)?))
     }
@@ -48,7 +48,7 @@ mod tests {
     #[case::empty("build=;", None)]
     #[case::unterminated("build=1", None)]
     #[case::control_characters("build=\x1b[2J;", None)]
-    fn the_identity_is_read_from_a_file(#[case] binary: &str, #[case] expected: Option<&str>) {
+    fn the_build_id_is_found_in_a_binary(#[case] binary: &str, #[case] expected: Option<&str>) {
         let own = BuildId::from_marker("build=0.1.0;").unwrap();
         assert_eq!(own.as_str(), "0.1.0");
         assert_eq!(own.find_in(binary.as_bytes()), expected);

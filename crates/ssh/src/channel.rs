@@ -20,18 +20,18 @@ use wire::Note;
 
 use crate::guard::KeepOpen;
 
-/// How much of stderr is kept for messages.
+/// Only this much of the tail of stderr is kept for error messages.
 const MAX_STDERR_BYTES: usize = 64 * 1024;
 
 /// How a command ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Exit {
     Status(u32),
-    /// A signal ended it (`TERM`, `KILL`, …).
+    /// Killed by this signal (`TERM`, `KILL`, …).
     Signal(String),
-    /// The server did not start it.
+    /// The server refused to start the command.
     Refused,
-    /// The connection ended first.
+    /// The connection was lost before the command exited.
     Lost(Note),
 }
 
@@ -72,12 +72,11 @@ impl Exec {
         Self { stdin: Stdin::new(control.clone()), stdout: Stdout::new(queue, control.clone()), control }
     }
 
-    /// The last 64 KiB that the command wrote to stderr until now.
+    /// The last 64 KiB that the command has written to stderr.
     pub fn stderr(&self) -> String {
         self.control.stderr()
     }
 
-    /// Waits for the command to exit.
     pub async fn wait(&mut self) -> Exit {
         self.control.exit().await
     }
@@ -107,15 +106,15 @@ struct Shared {
 
 impl Control {
     pub(crate) fn stderr(&self) -> String {
-        let kept = self.shared.stderr.lock().unwrap_or_else(PoisonError::into_inner);
-        String::from_utf8_lossy(&kept).into_owned()
+        let buffer = self.shared.stderr.lock().unwrap_or_else(PoisonError::into_inner);
+        String::from_utf8_lossy(&buffer).into_owned()
     }
 
-    /// Discards stderr up to and including the first occurrence of `words`, if any.
-    pub(crate) fn discard_stderr_through(&self, words: &str) {
-        let mut kept = self.shared.stderr.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(at) = kept.windows(words.len()).position(|window| window == words.as_bytes()) {
-            kept.drain(..at + words.len());
+    /// Discards stderr up to and including the first occurrence of `marker`, if any.
+    pub(crate) fn discard_stderr_through(&self, marker: &str) {
+        let mut buffer = self.shared.stderr.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(at) = buffer.windows(marker.len()).position(|window| window == marker.as_bytes()) {
+            buffer.drain(..at + marker.len());
         }
     }
 
@@ -156,7 +155,7 @@ async fn drain(
     lost: Arc<Mutex<Option<Note>>>,
 ) {
     let (mut exit, mut end_of_output) = (None, false);
-    // A background process may hold the output open after the command's end, and the other way round.
+    // A background process may hold the output open after the command exits, and the output may close before the exit.
     while !(exit.is_some() && end_of_output) {
         let message = tokio::select! {
             message = read.wait() => message,
@@ -167,11 +166,11 @@ async fn drain(
                 let _ = stdout.send(data);
             }
             Some(ChannelMsg::ExtendedData { data, .. }) => {
-                let mut kept = shared.stderr.lock().unwrap_or_else(PoisonError::into_inner);
-                kept.extend_from_slice(&data);
-                let excess = kept.len().saturating_sub(MAX_STDERR_BYTES);
-                kept.drain(..excess);
-                drop(kept);
+                let mut buffer = shared.stderr.lock().unwrap_or_else(PoisonError::into_inner);
+                buffer.extend_from_slice(&data);
+                let excess = buffer.len().saturating_sub(MAX_STDERR_BYTES);
+                buffer.drain(..excess);
+                drop(buffer);
                 shared.stderr_seen.send_modify(|seen| *seen += 1);
             }
             Some(ChannelMsg::ExitStatus { exit_status }) => exit = Some(Exit::Status(exit_status)),
@@ -206,7 +205,6 @@ fn signal(signal: &russh::Sig) -> String {
     }
 }
 
-/// The input of a command.
 pub struct Stdin {
     writer: Pin<Box<dyn AsyncWrite + Send>>,
     closed: Pin<Box<WaitForCancellationFutureOwned>>,
@@ -247,7 +245,6 @@ impl AsyncWrite for Stdin {
     }
 }
 
-/// The output of a command.
 pub struct Stdout {
     queue: mpsc::UnboundedReceiver<Bytes>,
     chunk: Bytes,
@@ -264,7 +261,7 @@ impl Stdout {
         self.chunk = rest;
     }
 
-    /// The next piece of output; `None` at its end. Cancel-safe.
+    /// The next chunk of output, or `None` at EOF. Cancel-safe.
     pub(crate) async fn next(&mut self) -> Option<Bytes> {
         self.queue.recv().await
     }

@@ -34,7 +34,6 @@ pub struct Connector {
 type Shared = Arc<tokio::sync::Mutex<Option<(Instant, Result<Session, Error>)>>>;
 
 impl Connector {
-    /// A connector that trusts the pinned keys of `trust`.
     pub fn new(trust: Arc<Trust>, limits: Limits) -> Self {
         Self { trust, limits, bastions: Default::default() }
     }
@@ -44,7 +43,6 @@ impl Connector {
         &self.trust
     }
 
-    /// Connects and logs in, without any fallback.
     pub(crate) async fn connect_exactly(&self, target: &Target) -> Result<Session, Error> {
         if let Auth::Unavailable(error) = &target.auth {
             return Err(Error::clone(error));
@@ -99,12 +97,13 @@ impl Connector {
                 let chain = target.chain().map(|hop| (hop.user.clone(), hop.endpoint())).collect();
                 bastions.entry(chain).or_default().clone()
             };
-            let arrived = Instant::now();
+            let requested_at = Instant::now();
             let mut slot = slot.lock().await;
             match slot.as_ref() {
                 Some((_, Ok(session))) if session.is_open() => return Ok(session.clone()),
-                // Otherwise each host behind it would add a timeout or a refused login.
-                Some((ended, Err(error))) if *ended > arrived => return Err(error.clone()),
+                // Share a failure with the waiting callers, or each host behind the bastion would add a timeout or a
+                // refused login.
+                Some((ended, Err(error))) if *ended > requested_at => return Err(error.clone()),
                 _ => {}
             }
             let outcome = self.connect(target).await;
@@ -162,7 +161,7 @@ impl Connector {
         config.keepalive_max = self.limits.keepalive_max;
         config.nodelay = true;
         config.preferred = Preferred {
-            // With AES in hardware, which every server has, it costs half of ChaCha20.
+            // AES-GCM comes first: with hardware support, which every server has, it needs half the CPU of ChaCha20.
             cipher: ciphers.into(),
             kex: [&Preferred::DEFAULT.kex, FALLBACK_KEY_EXCHANGES].concat().into(),
             key: host_key_order(&self.trust.algorithms(target)).into(),

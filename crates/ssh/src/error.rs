@@ -9,7 +9,7 @@ use wire::{Note, code};
 use crate::channel::Exit;
 use crate::host_key::HostKey;
 
-/// A failed connection, login, start or exchange. Reasons are notes of their own.
+/// A failure to connect, log in, start the helper or exchange frames.
 #[derive(Debug, Clone)]
 pub enum Error {
     /// No TCP connection.
@@ -60,7 +60,6 @@ pub enum Error {
         path: PathBuf,
         reason: KeyFileReason,
     },
-    /// Authentication failed.
     AuthRefused {
         host: String,
         user: String,
@@ -68,7 +67,7 @@ pub enum Error {
         tried: TriedCredentials,
         /// The authentication methods that the server would accept instead.
         methods_left: Vec<String>,
-        /// The server accepted what was tried but wants a second factor as well.
+        /// The server accepted the credentials, but requires a second factor.
         partial: bool,
     },
     /// ssh-agent holds the key and did not sign with it.
@@ -114,7 +113,6 @@ pub enum Error {
         host: String,
         user: String,
     },
-    /// sudo failed.
     Sudo {
         host: String,
         user: String,
@@ -160,7 +158,6 @@ pub enum TriedCredentials {
 pub enum Phase {
     /// TCP and key exchange.
     Connect,
-    /// Authentication.
     Login,
     /// The bootstrap script.
     Start,
@@ -175,21 +172,17 @@ pub enum Phase {
 pub enum KeyFileReason {
     /// The file is a public key, and the private key is neither in the agent nor next to it.
     PublicKey(AgentStatus),
-    /// There is no such file.
     Missing,
-    /// The same for an `IdentityFile` of the operator's SSH configuration.
+    /// An `IdentityFile` of the operator's SSH configuration does not exist.
     MissingIdentityFile,
-    /// It cannot be read.
     Unreadable(String),
     /// A passphrase is needed.
     Encrypted,
-    /// The passphrase is wrong.
     WrongPassphrase,
-    /// It uses an unsupported legacy encryption.
+    /// The key uses an unsupported legacy encryption.
     OldEncryption,
-    /// It is not a key.
     NotAKey,
-    /// It is a key, but damaged or of a kind that is not supported.
+    /// The key is damaged, or its type is not supported.
     Damaged(String),
 }
 
@@ -198,7 +191,6 @@ pub enum KeyFileReason {
 pub enum AgentStatus {
     /// `SSH_AUTH_SOCK` is not set.
     Agent,
-    /// The agent does not respond.
     Answer(String),
     /// The agent does not hold the key.
     Key,
@@ -219,7 +211,6 @@ pub enum SudoReason {
     Missing,
     /// sudo neither ran the command nor refused it; contains its output.
     Stuck(String),
-    /// Anything else.
     Other(String),
 }
 
@@ -304,17 +295,17 @@ impl Error {
                 Note::new("ssh-key-file").with("path", path.display()).with_note("error", &reason.note())
             }
             Self::AuthRefused { user, tried, methods_left, partial, .. } => {
-                let (with, keys) = match tried {
+                let (method, keys) = match tried {
                     TriedCredentials::Password => ("password", String::new()),
                     TriedCredentials::Keys(names) => (if names.len() == 1 { "key" } else { "keys" }, names.join(", ")),
                 };
-                let left = match (methods_left.is_empty(), partial) {
+                let remaining = match (methods_left.is_empty(), partial) {
                     (true, _) => "none",
                     (false, false) => "other",
                     (false, true) => "second",
                 };
-                let note = Note::new("ssh-login-refused").with("user", user).with("with", with).with("keys", keys);
-                note.with("left", left).with("methods", methods_left.join(", "))
+                let note = Note::new("ssh-login-refused").with("user", user).with("with", method).with("keys", keys);
+                note.with("left", remaining).with("methods", methods_left.join(", "))
             }
             Self::NotSigned { key, reason, .. } => {
                 Note::new("ssh-not-signed").with("key", key).with_note("error", reason)
@@ -373,8 +364,8 @@ impl Phase {
 impl KeyFileReason {
     fn note(&self) -> Note {
         match self {
-            Self::PublicKey(without) => {
-                let (agent, error) = match without {
+            Self::PublicKey(status) => {
+                let (agent, error) = match status {
                     AgentStatus::Agent => ("none", ""),
                     AgentStatus::Answer(error) => ("silent", error.as_str()),
                     AgentStatus::Key => ("lacks", ""),
@@ -412,7 +403,6 @@ pub(crate) fn external_note(text: impl ToString) -> Note {
     Note::new("ssh-said").with("text", text)
 }
 
-/// The note for a text decoding error.
 pub(crate) fn not_text(error: &textfile::NotText) -> Note {
     use textfile::NotText;
     let other = |line: usize, encoding: &str| Note::new("ssh-not-utf8").with("line", line).with("encoding", encoding);

@@ -31,7 +31,7 @@ impl<S: Unpin> Guarded<S> {
         (Self { inner, cancelled }, Arc::new(KeepOpen { _cancel: token.drop_guard(), _bastion: bastion }))
     }
 
-    /// Also registers the task, so that a pending operation is woken when the stream is given up.
+    /// Also registers the task, so that a pending operation is woken when the stream is cancelled.
     fn stream(&mut self, cx: &mut Context<'_>) -> io::Result<Pin<&mut S>> {
         match self.cancelled.as_mut().poll(cx) {
             Poll::Ready(()) => Err(io::ErrorKind::TimedOut.into()),
@@ -67,9 +67,9 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_blocked_write_fails_when_the_last_user_is_gone() {
-        let (ours, _unread) = tokio::io::duplex(1);
-        let (mut stream, keep_open) = Guarded::new(ours, None);
+    async fn a_blocked_write_fails_when_keep_open_is_dropped() {
+        let (inner, _unread) = tokio::io::duplex(1);
+        let (mut stream, keep_open) = Guarded::new(inner, None);
         let writing = tokio::spawn(async move { stream.write_all(b"too much").await });
         tokio::task::yield_now().await;
         assert!(!writing.is_finished());

@@ -1,4 +1,4 @@
-//! Chooses the binary for each host architecture: the running binary, or a file `quorate-linux-ARCH` of the same release.
+//! Chooses the binary for each host architecture: the running binary, or a `quorate-linux-ARCH` of the same release.
 
 use std::fs::File;
 use std::io::ErrorKind;
@@ -22,14 +22,17 @@ pub struct HostBinarySearch {
 impl HostBinarySearch {
     /// `$QUORATE_HOST_BINARIES`, the directory of the running binary, and the directory that the packages use.
     pub fn from_environment(build_id: BuildId) -> Self {
-        let named = std::env::var_os("QUORATE_HOST_BINARIES").filter(|path| !path.is_empty()).map(PathBuf::from);
+        let configured = std::env::var_os("QUORATE_HOST_BINARIES").filter(|path| !path.is_empty()).map(PathBuf::from);
         let running = running_path();
-        let own = running.as_deref().and_then(Path::parent);
-        let packaged = own.and_then(Path::parent).map(|prefix| prefix.join("libexec/quorate"));
-        Self { build_id, directories: [named, own.map(Path::to_owned), packaged].into_iter().flatten().collect() }
+        let running_dir = running.as_deref().and_then(Path::parent);
+        let packaged = running_dir.and_then(Path::parent).map(|prefix| prefix.join("libexec/quorate"));
+        Self {
+            build_id,
+            directories: [configured, running_dir.map(Path::to_owned), packaged].into_iter().flatten().collect(),
+        }
     }
 
-    /// The first usable file. Otherwise the reason why the first existing one was refused.
+    /// Returns the first usable file, or else the reason why the first existing one was refused.
     fn find(&self, architecture: &str, cache: &Path) -> Result<Program, Note> {
         let mut refusal = None;
         for directory in &self.directories {
@@ -40,7 +43,7 @@ impl HostBinarySearch {
                 Ok(file) => self.check(file, architecture, cache),
             };
             match checked {
-                Ok(program) => return Ok(program),
+                Ok(binary) => return Ok(binary),
                 Err(note) => refusal = refusal.or(Some(note.with("path", path.display()))),
             }
         }
@@ -51,17 +54,17 @@ impl HostBinarySearch {
     fn check(&self, file: File, architecture: &str, cache: &Path) -> Result<Program, Note> {
         let metadata = file.metadata().map_err(|error| unreadable(&error))?;
         let cache = cache.join(format!("program-{architecture}"));
-        let program = Program::open(file, cache, Some(self.build_id)).map_err(|error| unreadable(&error))?;
-        if program.architecture() != Some(architecture) || !program.is_complete() {
+        let binary = Program::open(file, cache, Some(self.build_id)).map_err(|error| unreadable(&error))?;
+        if binary.architecture() != Some(architecture) || !binary.is_complete() {
             return Err(Note::new("ssh-host-binary-invalid").with("architecture", architecture));
         }
-        // It runs as root on the hosts, and the running binary may be in a shared directory such as /tmp.
+        // The file runs as root on the hosts, and the running binary may be in a shared directory such as /tmp.
         if !is_trusted_owner(metadata.uid()) || metadata.mode() & 0o002 != 0 {
             return Err(Note::new("ssh-host-binary-unprotected"));
         }
         let expected = self.build_id.as_str();
-        match program.build_id() {
-            Some(found) if found == expected => Ok(program),
+        match binary.build_id() {
+            Some(found) if found == expected => Ok(binary),
             Some(found) => Err(Note::new("ssh-host-binary-release").with("found", found).with("expected", expected)),
             None => Err(Note::new("ssh-host-binary-unidentified").with("expected", expected)),
         }
@@ -95,7 +98,7 @@ struct Inner {
 }
 
 impl HostBinaries {
-    /// `own` serves its architecture, and `search` the others. Hashes are cached in the directory `cache`.
+    /// `own` is used for its architecture, and `search` finds the others. Hashes are cached in the directory `cache`.
     pub fn new(own: Option<Program>, search: Option<HostBinarySearch>, cache: &Path) -> Self {
         Self(Arc::new(Inner { own, search, cache: cache.to_owned(), found: OnceLock::new() }))
     }
@@ -103,7 +106,7 @@ impl HostBinaries {
     /// Finds and hashes the binaries on a thread that may block. The other methods do so themselves if necessary.
     pub async fn load(&self) {
         let binaries = self.clone();
-        let hash = move || binaries.available().map(|program| program.sha256().len()).sum::<usize>();
+        let hash = move || binaries.available().map(|binary| binary.sha256().len()).sum::<usize>();
         let _ = tokio::task::spawn_blocking(hash).await;
     }
 
@@ -114,8 +117,8 @@ impl HostBinaries {
 
     /// The binary for a host on which `uname -m` prints `architecture`.
     pub(crate) fn select(&self, architecture: &str) -> Result<&Program, Note> {
-        if let Some(program) = self.available().find(|p| p.architecture().is_none_or(|own| own == architecture)) {
-            return Ok(program);
+        if let Some(binary) = self.available().find(|p| p.architecture().is_none_or(|own| own == architecture)) {
+            return Ok(binary);
         }
         Err(match self.found().iter().find(|(name, _)| *name == architecture) {
             Some((_, Err(reason))) => {

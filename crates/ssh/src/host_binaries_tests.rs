@@ -59,7 +59,11 @@ impl Machine {
 #[case::x86_64_operator(Some(X86_64), "own", MARKER)]
 #[case::aarch64_operator(Some(AARCH64), MARKER, "own")]
 #[case::macos_operator(None, MARKER, MARKER)]
-fn each_host_gets_its_architecture(#[case] own: Option<u8>, #[case] for_x86_64: &str, #[case] for_aarch64: &str) {
+fn each_host_gets_the_binary_for_its_architecture(
+    #[case] own: Option<u8>,
+    #[case] for_x86_64: &str,
+    #[case] for_aarch64: &str,
+) {
     let machine = Machine::new();
     machine.install("first", "x86_64", &elf(X86_64, MARKER));
     machine.install("second", "aarch64", &elf(AARCH64, MARKER));
@@ -76,7 +80,7 @@ fn each_host_gets_its_architecture(#[case] own: Option<u8>, #[case] for_x86_64: 
 #[case::script(format!("#!/bin/sh\n# {MARKER}\n").into_bytes(), "ssh-host-binary-invalid")]
 #[case::empty(vec![], "ssh-host-binary-invalid")]
 #[case::truncated(truncated(), "ssh-host-binary-invalid")]
-fn an_unusable_file_is_refused_until_a_usable_one_exists(#[case] bytes: Vec<u8>, #[case] expected: &str) {
+fn an_unusable_host_binary_is_refused_until_a_usable_one_exists(#[case] bytes: Vec<u8>, #[case] expected: &str) {
     let machine = Machine::new();
     assert_eq!(machine.refusal(), "ssh-host-binary-missing");
     machine.install("first", "aarch64", &bytes);
@@ -88,7 +92,7 @@ fn an_unusable_file_is_refused_until_a_usable_one_exists(#[case] bytes: Vec<u8>,
 }
 
 #[test]
-fn a_file_that_anyone_can_replace_is_refused() {
+fn a_world_writable_host_binary_is_refused() {
     let machine = Machine::new();
     let path = machine.install("first", "aarch64", &elf(AARCH64, MARKER));
     fs::set_permissions(path, fs::Permissions::from_mode(0o666)).unwrap();
@@ -96,7 +100,7 @@ fn a_file_that_anyone_can_replace_is_refused() {
 }
 
 #[test]
-fn a_replaced_file_is_checked_again() {
+fn a_replaced_host_binary_is_checked_again() {
     let machine = Machine::new();
     machine.install("first", "aarch64", &elf(AARCH64, MARKER));
     assert!(machine.binaries(Some(X86_64)).select("aarch64").is_ok());

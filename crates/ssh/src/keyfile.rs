@@ -21,7 +21,7 @@ pub(crate) fn read(path: &Path) -> Result<KeyFileContent, KeyFileReason> {
     decode(&text(path)?)
 }
 
-/// Decrypts the text of [`KeyFileContent::Locked`]. This takes about a second of CPU by design.
+/// Decrypts the text of [`KeyFileContent::Encrypted`]. This takes about a second of CPU by design.
 pub(crate) fn unlock(text: &Secret, passphrase: &Secret) -> Result<PrivateKey, KeyFileReason> {
     match decode_secret_key(text.expose(), Some(passphrase.expose())) {
         Ok(key) if !key.is_encrypted() => Ok(key),
@@ -63,11 +63,11 @@ fn decode(text: &str) -> Result<KeyFileContent, KeyFileReason> {
     } else {
         text.lines().map(|line| format!("{}\n", line.trim())).collect()
     };
-    let private = text.contains("PRIVATE KEY-----") || text.starts_with("PuTTY-User-Key-File-");
-    if !private {
-        let damaged =
+    let is_private = text.contains("PRIVATE KEY-----") || text.starts_with("PuTTY-User-Key-File-");
+    if !is_private {
+        let reason =
             if looks_public(&text) { KeyFileReason::PublicKey(AgentStatus::Key) } else { KeyFileReason::NotAKey };
-        return public(&text).map(KeyFileContent::Public).ok_or(damaged);
+        return public(&text).map(KeyFileContent::Public).ok_or(reason);
     }
     if text.contains("Proc-Type: 4,ENCRYPTED")
         && !(text.contains("BEGIN RSA PRIVATE KEY") && text.contains("DEK-Info: AES-128-CBC"))
@@ -114,22 +114,22 @@ mod tests {
     #[rstest]
     #[case::empty("", KeyFileReason::NotAKey)]
     #[case::other("hello\n", KeyFileReason::NotAKey)]
-    #[case::cut("ssh-ed25519 AAAAC3Nza me\n", KeyFileReason::PublicKey(AgentStatus::Key))]
+    #[case::truncated("ssh-ed25519 AAAAC3Nza me\n", KeyFileReason::PublicKey(AgentStatus::Key))]
     #[case::pem(
         "-----BEGIN PUBLIC KEY-----\nMCow\n-----END PUBLIC KEY-----\n",
         KeyFileReason::PublicKey(AgentStatus::Key)
     )]
     #[case::certificate("-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n", KeyFileReason::NotAKey)]
-    #[case::old(
+    #[case::legacy_encryption(
         "-----BEGIN EC PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\nAAAA\n-----END EC PRIVATE KEY-----\n",
         KeyFileReason::OldEncryption
     )]
-    fn common_mistakes_are_diagnosed(#[case] text: &str, #[case] expected: KeyFileReason) {
+    fn common_key_file_mistakes_are_diagnosed(#[case] text: &str, #[case] expected: KeyFileReason) {
         assert_eq!(decode(text).unwrap_err(), expected);
     }
 
     #[test]
-    fn a_truncated_key_is_damaged() {
+    fn a_truncated_private_key_is_reported_as_damaged() {
         let text = "-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNzaC1rZXkt\n-----END OPENSSH PRIVATE KEY-----\n";
         assert!(matches!(decode(text), Err(KeyFileReason::Damaged(_))));
     }

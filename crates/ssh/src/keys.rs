@@ -53,14 +53,14 @@ impl Keys {
         Self { agent: Agent::query(agent).await, opened: BTreeMap::new(), default_identities: None }
     }
 
-    /// Only the key of this file, which may be the public key of a key in the agent.
+    /// Loads only the key of this file. The file may be the public key of a key in the agent.
     pub fn load_file(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
-        if let Some(opened) = self.opened.get(path) {
-            return Ok(opened.clone());
+        if let Some(loaded) = self.opened.get(path) {
+            return Ok(loaded.clone());
         }
-        let opened = self.open(path, passphrase)?;
-        self.opened.insert(path.to_owned(), opened.clone());
-        Ok(opened)
+        let loaded = self.open(path, passphrase)?;
+        self.opened.insert(path.to_owned(), loaded.clone());
+        Ok(loaded)
     }
 
     /// The keys that `ssh` offers by default: the one at `path`, and those in the agent.
@@ -75,7 +75,7 @@ impl Keys {
         keys
     }
 
-    /// Each usable key once. An unusable file is an error only if no key remains.
+    /// Loads the usable keys, without duplicates. An unusable file is an error only if no key remains.
     pub fn load_usable(
         &mut self,
         request: KeyRequest,
@@ -84,7 +84,7 @@ impl Keys {
         let (mut keys, mut errors) = (request.opened, Vec::new());
         for path in &request.files {
             match self.load_file(path, passphrase) {
-                Ok(opened) => add_new(&mut keys, opened),
+                Ok(loaded) => add_new(&mut keys, loaded),
                 Err(error) => {
                     tracing::debug!(%error, "the key is not offered");
                     errors.push(error);
@@ -106,9 +106,9 @@ impl Keys {
         let key = match keyfile::read(path) {
             Ok(KeyFileContent::Private(key)) => *key,
             Ok(KeyFileContent::Public(public)) => {
-                let held = self.through_agent(&private_path(path).unwrap_or_else(|| path.to_owned()), &public);
-                if !held.is_empty() {
-                    return Ok(held);
+                let agent_keys = self.through_agent(&private_path(path).unwrap_or_else(|| path.to_owned()), &public);
+                if !agent_keys.is_empty() {
+                    return Ok(agent_keys);
                 }
                 return match private_path(path).filter(|private| private.is_file()) {
                     Some(private) => self.open(&private, passphrase),
@@ -117,40 +117,43 @@ impl Keys {
             }
             Ok(KeyFileContent::Locked(text, public)) => {
                 let public = public.or_else(|| keyfile::read_public_key_file(path));
-                let held = public.map(|public| self.through_agent(path, &public)).unwrap_or_default();
-                if !held.is_empty() {
-                    return Ok(held);
+                let agent_keys = public.map(|public| self.through_agent(path, &public)).unwrap_or_default();
+                if !agent_keys.is_empty() {
+                    return Ok(agent_keys);
                 }
-                let mut wrong = 0;
+                let mut failed_attempts = 0;
                 loop {
-                    let reason = if wrong == 0 { KeyFileReason::Encrypted } else { KeyFileReason::WrongPassphrase };
-                    let Some(secret) = passphrase(path, wrong).map_err(Error::Input)? else { return Err(fail(reason)) };
+                    let reason =
+                        if failed_attempts == 0 { KeyFileReason::Encrypted } else { KeyFileReason::WrongPassphrase };
+                    let Some(secret) = passphrase(path, failed_attempts).map_err(Error::Input)? else {
+                        return Err(fail(reason));
+                    };
                     match keyfile::unlock(&text, &secret) {
                         Ok(key) => break key,
-                        Err(_) => wrong += 1,
+                        Err(_) => failed_attempts += 1,
                     }
                 }
             }
             // As with `ssh`, the `.pub` file is enough if the agent has the private key.
             Err(KeyFileReason::Missing) => {
-                let held = keyfile::read_public_key_file(path).map(|public| self.through_agent(path, &public));
-                return held.filter(|held| !held.is_empty()).ok_or(fail(KeyFileReason::Missing));
+                let agent_keys = keyfile::read_public_key_file(path).map(|public| self.through_agent(path, &public));
+                return agent_keys.filter(|agent_keys| !agent_keys.is_empty()).ok_or(fail(KeyFileReason::Missing));
             }
             Err(KeyFileReason::PublicKey(_)) => return Err(fail(KeyFileReason::PublicKey(self.agent_status()))),
             Err(reason) => return Err(fail(reason)),
         };
         // The agent may hold a certificate that was never saved.
-        let held = self.agent_identities(Some(key.public_key()));
+        let agent_keys = self.agent_identities(Some(key.public_key()));
         let mut keys = private(path, key);
-        add_new(&mut keys, held);
+        add_new(&mut keys, agent_keys);
         Ok(keys)
     }
 
     /// The agent's entries for the key at `path`. The certificate on disk comes first: it may have been renewed since.
     fn through_agent(&self, path: &Path, public: &PublicKey) -> Vec<Identity> {
-        let certified = self.agent.keys(Some(public)).pop().and_then(|(socket, held)| {
+        let certified = self.agent.keys(Some(public)).pop().and_then(|(socket, entry)| {
             let certificate = Box::new(keyfile::read_certificate_file(path, public)?);
-            let key = Key::Agent(socket, Box::new(held), Some(certificate));
+            let key = Key::Agent(socket, Box::new(entry), Some(certificate));
             Some(Identity { name: path.display().to_string(), key })
         });
         let mut keys = Vec::from_iter(certified);
@@ -167,15 +170,15 @@ impl Keys {
         }
     }
 
-    fn agent_identities(&self, of: Option<&PublicKey>) -> Vec<Identity> {
-        let keys = self.agent.keys(of).into_iter();
-        let identity = |(socket, held): (Arc<Path>, AgentIdentity)| {
-            let certificate = match &held {
+    fn agent_identities(&self, public: Option<&PublicKey>) -> Vec<Identity> {
+        let keys = self.agent.keys(public).into_iter();
+        let identity = |(socket, entry): (Arc<Path>, AgentIdentity)| {
+            let certificate = match &entry {
                 AgentIdentity::Certificate { certificate, .. } => Some(Box::new(certificate.clone())),
                 AgentIdentity::PublicKey { .. } => None,
             };
-            let name = format!("ssh-agent: {}", held.comment());
-            Identity { name, key: Key::Agent(socket, Box::new(held), certificate) }
+            let name = format!("ssh-agent: {}", entry.comment());
+            Identity { name, key: Key::Agent(socket, Box::new(entry), certificate) }
         };
         keys.map(identity).collect()
     }
@@ -210,7 +213,7 @@ impl Identity {
     fn public(&self) -> russh::keys::ssh_key::public::KeyData {
         match &self.key {
             Key::File(key) | Key::Certified(key, _) => key.public_key().key_data().clone(),
-            Key::Agent(_, held, _) => held.public_key().key_data().clone(),
+            Key::Agent(_, entry, _) => entry.public_key().key_data().clone(),
         }
     }
 

@@ -21,7 +21,7 @@ pub(crate) struct KnownHosts {
 
 #[derive(Debug)]
 struct Entry {
-    /// From 1.
+    /// Starts at 1.
     line: usize,
     text: String,
     marker: Marker,
@@ -32,7 +32,7 @@ struct Entry {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Marker {
-    /// The key is the host's own.
+    /// A plain host key.
     None,
     /// A CA key. Host certificates are never requested, and the CA key itself is not a host key.
     Authority,
@@ -100,9 +100,9 @@ impl KnownHosts {
         if !pinned.is_empty() {
             return KeyMatch::Changed(pinned);
         }
-        let unreadable =
+        let malformed =
             self.entries.iter().find(|e| e.marker == Marker::None && e.is_unreadable() && e.may_refer_to(location));
-        unreadable.map_or(KeyMatch::New, |entry| KeyMatch::Unreadable(entry.line))
+        malformed.map_or(KeyMatch::New, |entry| KeyMatch::Unreadable(entry.line))
     }
 
     /// The algorithms of the keys that are pinned for a host.
@@ -127,14 +127,16 @@ impl KnownHosts {
         })
     }
 
-    /// The numbers of all malformed lines.
+    /// The line numbers of all malformed entries.
     pub(crate) fn unreadable(&self) -> impl Iterator<Item = usize> {
         self.entries.iter().filter(|e| e.is_unreadable()).map(|e| e.line)
     }
 
     fn pinned(&self, location: &str) -> impl Iterator<Item = (usize, &PublicKey)> {
-        let own = self.entries.iter().filter(|e| e.marker == Marker::None);
-        own.filter(move |e| e.names.matches(location) == Some(true)).filter_map(|e| Some((e.line, e.key.as_ref()?)))
+        let host_keys = self.entries.iter().filter(|e| e.marker == Marker::None);
+        host_keys
+            .filter(move |e| e.names.matches(location) == Some(true))
+            .filter_map(|e| Some((e.line, e.key.as_ref()?)))
     }
 }
 
@@ -163,7 +165,7 @@ impl Entry {
         self.key.is_none() || self.marker == Marker::Unknown || matches!(self.names, Names::Unreadable)
     }
 
-    /// For a malformed line. Its fields may be split incorrectly, so the location counts anywhere in it.
+    /// Whether a malformed line may refer to `location`. Its fields may be split incorrectly, so any occurrence counts.
     fn may_refer_to(&self, location: &str) -> bool {
         self.names.matches(location) != Some(false) || self.text.contains(location)
     }
@@ -189,9 +191,9 @@ impl Names {
                 Some(mac.chain_update(location).verify_slice(hash).is_ok())
             }
             Self::Patterns(patterns) => {
-                let (refused, named): (Vec<_>, Vec<_>) = patterns.split(',').partition(|p| p.starts_with('!'));
-                let refused = refused.iter().filter_map(|p| p.strip_prefix('!')).any(|p| matches_glob(p, location));
-                Some(!refused && named.iter().any(|p| matches_glob(p, location)))
+                let (negated, positive): (Vec<_>, Vec<_>) = patterns.split(',').partition(|p| p.starts_with('!'));
+                let negated = negated.iter().filter_map(|p| p.strip_prefix('!')).any(|p| matches_glob(p, location));
+                Some(!negated && positive.iter().any(|p| matches_glob(p, location)))
             }
         }
     }
@@ -202,21 +204,21 @@ fn fields(line: &str) -> Option<[&str; 4]> {
     line.split_whitespace().collect::<Vec<_>>().try_into().ok()
 }
 
-/// See [`crate::Trust::follow`]. Nothing changes until a key is pinned at the new location.
+/// See [`crate::Trust::relabel_pin`]. Nothing changes until a key is pinned at the new location.
 pub(crate) fn follow(text: &str, location: &str, former_name: &str, name: &str) -> String {
     let keys: Vec<_> = text.lines().filter_map(fields).filter(|line| line[0] == location).map(|line| line[2]).collect();
-    let followed = |line: &str| match fields(line) {
-        Some([at, kind, key, label]) if label == former_name && keys.contains(&key) => {
-            (at == location).then(|| format!("{at} {kind} {key} {name}\n"))
+    let rewrite = |line: &str| match fields(line) {
+        Some([line_location, kind, key, label]) if label == former_name && keys.contains(&key) => {
+            (line_location == location).then(|| format!("{line_location} {kind} {key} {name}\n"))
         }
         _ => Some(format!("{line}\n")),
     };
-    text.lines().filter_map(followed).collect()
+    text.lines().filter_map(rewrite).collect()
 }
 
 const BLANK: [char; 2] = [' ', '\t'];
 
-/// The text up to the next blank, and what follows the blanks.
+/// Splits off the first whitespace-separated field, and returns it with the rest.
 fn field(text: &str) -> (&str, &str) {
     let (field, rest) = text.split_once(BLANK).unwrap_or((text, ""));
     (field, rest.trim_start_matches(BLANK))
@@ -235,9 +237,9 @@ fn matches_glob(pattern: &str, text: &str) -> bool {
                 p += 1;
             }
             (Some(c), _) if *c == b'?' || text.get(t) == Some(c) => (p, t) = (p + 1, t + 1),
-            (_, Some((at, reach))) => {
-                star = Some((at, reach + 1));
-                (p, t) = (at + 1, reach + 1);
+            (_, Some((at, end))) => {
+                star = Some((at, end + 1));
+                (p, t) = (at + 1, end + 1);
             }
             _ => return false,
         }

@@ -12,7 +12,7 @@ use crate::channel::{Control, Exec, Exit, Stdout, with_timeout};
 use crate::error::{Error, Phase};
 use crate::session::Session;
 
-/// The largest content of a frame, in bytes.
+/// The maximum payload of a frame, in bytes.
 pub const MAX_FRAME: usize = 64 * 1024 * 1024;
 
 /// A running helper on one host.
@@ -49,9 +49,7 @@ struct Counters {
 /// Frame bytes, including length prefixes but not SSH overhead.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Traffic {
-    /// To the helper.
     pub sent: u64,
-    /// From the helper.
     pub received: u64,
 }
 

@@ -32,12 +32,12 @@ enum Content {
         file: File,
         read: OnceLock<Bytes>,
         cache: Cache,
-        /// The release whose marker is looked for in the file.
+        /// Provides the marker name for finding the file's build ID.
         release: Option<BuildId>,
     },
 }
 
-/// The facts for which the whole content must be read.
+/// The values that require reading the whole file.
 struct Summary {
     sha256: String,
     build_id: Option<String>,
@@ -57,7 +57,7 @@ impl Cache {
         Some(Summary { sha256: words.next().filter(|hash| hash.len() == 64)?, build_id: words.next() })
     }
 
-    /// A failure only slows down the next run.
+    /// A write failure only slows down the next run.
     fn write(&self, summary: &Summary) {
         let build_id = summary.build_id.as_ref().map(|id| format!(" {id}")).unwrap_or_default();
         let text = format!("{}{}{build_id}\n", self.state, summary.sha256);
@@ -73,7 +73,7 @@ impl Program {
         Self(Arc::new(Inner { content: Content::Bytes(bytes), size, summary: OnceLock::new(), gzip: OnceCell::new() }))
     }
 
-    /// The running binary, with its hash cached in the file `cache`. `None` except on Linux, because hosts cannot run it.
+    /// The running binary, with its hash cached in the file `cache`. `None` except on Linux: hosts could not run it.
     pub fn current(cache: &Path) -> io::Result<Option<Self>> {
         if !cfg!(target_os = "linux") {
             return Ok(None);
@@ -96,7 +96,7 @@ impl Program {
         &self.summary().sha256
     }
 
-    /// The identity that is embedded in a file that was opened for a release.
+    /// The embedded build ID, if the file was opened with a `release`.
     pub(crate) fn build_id(&self) -> Option<&str> {
         self.summary().build_id.as_deref()
     }
@@ -218,16 +218,16 @@ mod tests {
     #[cfg(target_os = "linux")]
     fn the_hash_is_cached_until_the_file_changes() {
         let directory = tempfile::tempdir().unwrap();
-        let noted = directory.path().join("program");
-        let own = Program::current(&noted).unwrap().unwrap();
+        let cache = directory.path().join("program");
+        let own = Program::current(&cache).unwrap().unwrap();
         assert_eq!(own.architecture(), Some(std::env::consts::ARCH));
         assert!(own.is_complete());
         let hash = own.sha256().to_owned();
         assert_eq!(hash, Program::new(fs::read("/proc/self/exe").unwrap()).sha256());
-        let known = |program: &Program| program.0.summary.get().map(|summary| summary.sha256.clone());
-        assert_eq!(known(&Program::current(&noted).unwrap().unwrap()), Some(hash.clone()));
-        let text = fs::read_to_string(&noted).unwrap();
-        fs::write(&noted, text.replacen(' ', "1 ", 1)).unwrap();
-        assert_eq!(known(&Program::current(&noted).unwrap().unwrap()), None);
+        let cached_hash = |binary: &Program| binary.0.summary.get().map(|summary| summary.sha256.clone());
+        assert_eq!(cached_hash(&Program::current(&cache).unwrap().unwrap()), Some(hash.clone()));
+        let text = fs::read_to_string(&cache).unwrap();
+        fs::write(&cache, text.replacen(' ', "1 ", 1)).unwrap();
+        assert_eq!(cached_hash(&Program::current(&cache).unwrap().unwrap()), None);
     }
 }

@@ -53,7 +53,6 @@ impl Session {
         self.0.round_trip
     }
 
-    /// False once the connection has ended.
     pub fn is_open(&self) -> bool {
         !self.0.handle.is_closed()
     }
@@ -64,8 +63,8 @@ impl Session {
     }
 
     /// Like [`Self::exec`], with a pseudo-terminal of this type (`TERM`) and size.
-    pub async fn exec_at_terminal(&self, command: &str, kind: &str, size: (u32, u32)) -> Result<Exec, Error> {
-        self.start(command, Some((kind, size))).await
+    pub async fn exec_at_terminal(&self, command: &str, term: &str, size: (u32, u32)) -> Result<Exec, Error> {
+        self.start(command, Some((term, size))).await
     }
 
     async fn start(&self, command: &str, terminal: Option<(&str, (u32, u32))>) -> Result<Exec, Error> {
@@ -92,8 +91,8 @@ impl Session {
 
     /// Disconnects, which closes any open channels.
     pub async fn close(&self) {
-        let goodbye = self.0.handle.disconnect(Disconnect::ByApplication, "", "en");
-        let _ = with_timeout(Duration::from_millis(500), goodbye).await;
+        let disconnect = self.0.handle.disconnect(Disconnect::ByApplication, "", "en");
+        let _ = with_timeout(Duration::from_millis(500), disconnect).await;
     }
 
     pub(crate) fn keep_open(&self) -> Arc<KeepOpen> {

@@ -9,16 +9,14 @@ use crate::config::Fallback;
 use crate::error::Error;
 use crate::keys::Identity;
 
-/// One host as SSH sees it.
+/// The connection parameters of one host.
 #[derive(Debug, Clone)]
 pub struct Target {
     /// The host's name in the cluster file, for messages.
     pub host: String,
     /// The address that is connected to; the host key is pinned to it and the port.
     pub address: IpAddr,
-    /// The port of its SSH server.
     pub port: u16,
-    /// The account that logs in.
     pub user: String,
     pub auth: Auth,
     /// How the account becomes root; `None` when it is root.
@@ -28,7 +26,7 @@ pub struct Target {
     pub routing: Routing,
 }
 
-/// What the operator's SSH configuration adds to a target.
+/// The additions from the operator's SSH configuration.
 #[derive(Debug, Clone, Default)]
 pub struct Routing {
     /// Offers other routes if this target fails.
@@ -40,12 +38,11 @@ pub struct Routing {
 }
 
 impl Target {
-    /// Address and port.
     pub fn socket(&self) -> SocketAddr {
         SocketAddr::new(self.address, self.port)
     }
 
-    /// This target and its bastions, from the farthest one on.
+    /// This target and its bastions, farthest first.
     pub fn chain(&self) -> impl Iterator<Item = &Self> {
         std::iter::successors(Some(self), |target| target.bastion.as_deref())
     }
@@ -55,7 +52,7 @@ impl Target {
         self.routing.hostname.clone().unwrap_or_else(|| self.address.to_string())
     }
 
-    /// The same with the port, for messages.
+    /// The DNS name or the address, with the port, for messages.
     pub(crate) fn endpoint(&self) -> String {
         let named = self.routing.hostname.as_ref().map(|name| format!("{name}:{}", self.port));
         named.unwrap_or_else(|| self.socket().to_string())
@@ -67,7 +64,7 @@ impl Target {
 pub enum Auth {
     /// Keys, in the order in which they are offered.
     Keys(Vec<Identity>),
-    /// A password; also answers a keyboard-interactive question.
+    /// A password; also answers a keyboard-interactive prompt.
     Password(Secret),
     /// The default key cannot be used, so only the operator's SSH configuration can provide one.
     Unavailable(Box<Error>),
@@ -78,14 +75,14 @@ pub enum Auth {
 pub enum Sudo {
     /// Passwordless sudo (`NOPASSWD`).
     NoPassword,
-    /// sudo asks for this password; it is sent only after sudo has asked.
+    /// The password is sent only after sudo has prompted for it.
     Password(Secret),
 }
 
 /// The timeouts of a connection.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
-    /// The TCP connection. A host that is switched off costs this time.
+    /// The TCP connection. A powered-off host fails only after this time.
     pub connect: Duration,
     /// Key exchange and host key verification, which are slow on a busy host.
     pub exchange: Duration,

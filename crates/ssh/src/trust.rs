@@ -17,12 +17,12 @@ use crate::host_key::{HostKey, location};
 use crate::known_hosts::{KeyMatch, KnownHosts};
 use crate::target::Target;
 
-/// What happens at first contact with a host.
+/// The policy for a host without a pinned key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OnUnknownKey {
     /// The connection fails with [`Error::UnknownHostKey`].
     Refuse,
-    /// The same, and the caller will show the key that the error carries, and pin it.
+    /// Like `Refuse`, but the caller then shows the key to the operator and pins it.
     Ask,
     /// The key is pinned without a prompt, for automation.
     AcceptNew,
@@ -105,7 +105,8 @@ impl Trust {
         self.lock().entries_with_label(host).next().is_some()
     }
 
-    /// After a host has got another name or address: relabels its pin, and removes the pins of its key at other addresses.
+    /// Relabels the pin of a host whose name or address has changed, and removes the pins of its key at other
+    /// addresses.
     pub fn relabel_pin(&self, target: &Target, former_name: &str) -> Result<(), Error> {
         self.edit(|text| {
             *text = crate::known_hosts::follow(text, &location(target.address, target.port), former_name, &target.host);
@@ -113,13 +114,14 @@ impl Trust {
         })
     }
 
-    /// Copies the keys of a file that only [`Self::pin`] has written. A key never replaces or joins a pinned one.
+    /// Copies the keys of a file that only [`Self::pin`] has written. Hosts that already have a pinned key are skipped.
     pub fn import(&self, path: &Path) -> Result<(), Error> {
         let imported = read(path)?;
         self.routes.import(&RouteMemory::for_known_hosts(path));
         self.edit(|text| {
             let known = KnownHosts::parse(text);
-            let is_new = |line: &&str| line.split_once(' ').is_some_and(|(at, _)| known.algorithms(at).is_empty());
+            let is_new =
+                |line: &&str| line.split_once(' ').is_some_and(|(location, _)| known.algorithms(location).is_empty());
             for line in imported.lines().filter(is_new) {
                 let separator = if text.is_empty() || text.ends_with('\n') { "" } else { "\n" };
                 text.extend([separator, line, "\n"]);
@@ -246,7 +248,10 @@ mod tests {
         let Err(Error::UnknownHostKey(key)) = trust.check(offered(A, 22)) else { panic!("accepted") };
         trust.pin(&[*key]).unwrap();
         trust.check(offered(A, 22)).unwrap();
-        assert!(matches!(trust.check(offered(A, 2222)), Err(Error::UnknownHostKey(_))), "a port is another server");
+        assert!(
+            matches!(trust.check(offered(A, 2222)), Err(Error::UnknownHostKey(_))),
+            "another port is another server"
+        );
 
         for trust in
             [Trust::open(&path, OnUnknownKey::Refuse).unwrap(), Trust::open(&path, OnUnknownKey::AcceptNew).unwrap()]
@@ -256,9 +261,9 @@ mod tests {
         }
     }
 
-    /// A changed key is detected in every encoding, and pinning a key normalizes the file.
+    /// Pinning a key also normalizes the file.
     #[test]
-    fn no_encoding_switches_the_check_off() {
+    fn a_changed_host_key_is_detected_in_every_file_encoding() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("known_hosts");
         let clean = format!("10.0.0.1 {A} node1\n[10.0.0.1]:2222 {A} node1\n");
@@ -308,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn accepting_keeps_what_others_pinned_meanwhile() {
+    fn accepting_a_host_key_preserves_concurrently_pinned_keys() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("known_hosts");
         let one = Trust::open(&path, OnUnknownKey::AcceptNew).unwrap();

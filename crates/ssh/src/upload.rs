@@ -28,15 +28,16 @@ const LAN_ROUND_TRIP: Duration = Duration::from_millis(20);
 /// The timeout applies to each chunk of this size.
 const CHUNK_SIZE: usize = 1024 * 1024;
 
-/// Unpacking and hashing the binary may take this many times the limit of a start. Keepalives detect a lost host meanwhile.
+/// Unpacking and hashing the binary may take this multiple of the start timeout. Keepalives detect a lost host
+/// meanwhile.
 const INSTALL_FACTOR: u32 = 6;
 
-/// Uploads share this machine's link. Hundreds at once would each be too slow to send a [`CHUNK_SIZE`] within the time limit.
+/// Uploads share this machine's link. With hundreds at once, none would send a chunk within the timeout.
 static UPLOADS: Semaphore = Semaphore::const_new(16);
 
 impl Session {
-    /// Puts the binary for the host's architecture into `dir` unless it is there, and starts it as root with the argument
-    /// `helper`.
+    /// Uploads the binary for the host's architecture to `dir` if it is missing, and starts it as root with the
+    /// argument `helper`.
     pub async fn start_helper(&self, binaries: impl Into<HostBinaries>, dir: &str) -> Result<HelperPipe, Error> {
         let binaries: HostBinaries = binaries.into();
         binaries.load().await;
@@ -51,11 +52,11 @@ impl Session {
         if !ready.root {
             return Err(Error::NotRoot { host: host(), user: target.user.clone() });
         }
-        let program =
+        let binary =
             binaries.select(&ready.architecture).map_err(|reason| Error::Architecture { host: host(), reason })?;
         let mut uploaded = None;
         if !ready.is_installed {
-            uploaded = Some(startup.upload(program, dir).await?);
+            uploaded = Some(startup.upload(binary, dir).await?);
         }
         Ok(HelperPipe::new(self.clone(), startup.exec, startup.output, uploaded))
     }
@@ -114,18 +115,18 @@ impl Startup<'_> {
     }
 
     /// Returns the number of bytes sent.
-    async fn upload(&mut self, program: &Program, dir: &str) -> Result<u64, Error> {
-        let _turn = UPLOADS.acquire().await;
-        let near = self.session.round_trip().is_some_and(|time| time < LAN_ROUND_TRIP);
-        let (how, body) = if near { ("plain", program.bytes().clone()) } else { ("gzip", program.gzip().await) };
-        tracing::debug!(host = self.target.host, how, bytes = body.len(), "uploading the helper");
+    async fn upload(&mut self, binary: &Program, dir: &str) -> Result<u64, Error> {
+        let _permit = UPLOADS.acquire().await;
+        let is_lan = self.session.round_trip().is_some_and(|time| time < LAN_ROUND_TRIP);
+        let (encoding, body) = if is_lan { ("plain", binary.bytes().clone()) } else { ("gzip", binary.gzip().await) };
+        tracing::debug!(host = self.target.host, how = encoding, bytes = body.len(), "uploading the helper");
 
         let limit = self.session.limits().start;
         let control = self.exec.control.clone();
         let size = body.len() as u64;
         let sending = async move {
             let mut rest = body;
-            let mut next = Bytes::from(format!("{how} {size}\n"));
+            let mut next = Bytes::from(format!("{encoding} {size}\n"));
             while !next.is_empty() {
                 match with_timeout(limit, control.send(next)).await {
                     Some(Ok(())) => next = rest.split_to(rest.len().min(CHUNK_SIZE)),
@@ -148,7 +149,7 @@ impl Startup<'_> {
                 return Err(self.install_error(dir, &step).await);
             }
             tokio::select! {
-                moved = &mut sending, if !sent => match moved {
+                succeeded = &mut sending, if !sent => match succeeded {
                     true => sent = true,
                     false => return Err(self.session.timeout(Phase::Upload)),
                 },

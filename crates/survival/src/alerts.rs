@@ -1,4 +1,4 @@
-//! Alert rules, derived from the same availability rules and probes as everything else.
+//! Alert rules, derived from the same availability rules and probes as `status` and the quorum guard.
 //!
 //! Every probed component has up to three levels: *reduced* (a member is missing), *no margin* (the next failure takes
 //! a capability down) and *lost*. The thresholds follow from the rules for this cluster file. Members are counted by
@@ -12,7 +12,6 @@ use wire::{Note, ProbeKind};
 
 use crate::margin::margin;
 
-/// The severity of an alert.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Level {
@@ -61,12 +60,12 @@ pub struct Alert {
 pub struct ReadingAlert {
     pub component: &'static str,
     pub watch: AlertRule,
-    /// The hosts whose absence fires it on the others.
+    /// The hosts whose absence makes the alert fire on the other hosts.
     members: Vec<HostName>,
 }
 
 impl ReadingAlert {
-    /// The identifier of its text, after `watch-`.
+    /// The ID of its message, without the `watch-` prefix.
     pub fn id(&self) -> String {
         format!("{}-{}", self.component, self.watch.name)
     }
@@ -87,7 +86,7 @@ impl ReadingAlert {
     }
 }
 
-/// Every alert of a cluster that does not count members.
+/// The cluster's alerts on probe readings, as opposed to those that count members.
 pub fn reading_alerts(cluster: &Cluster) -> Vec<ReadingAlert> {
     let all = components::all().iter();
     let rules = all.map(|c| (c.id(), c.monitoring().alert_rules(cluster)));
@@ -108,8 +107,8 @@ fn unless_in_maintenance(condition: &str, hosts: &[HostName]) -> String {
     format!("({condition}) unless on () ({})", series.join(" or "))
 }
 
-fn missed_members(cluster: &Cluster, component: &str, watch: &str) -> Vec<HostName> {
-    let hosts = match watch {
+fn missed_members(cluster: &Cluster, component: &str, alert: &str) -> Vec<HostName> {
+    let hosts = match alert {
         "unwatched" | "healing" | "not-synchronous" => components::hosts_of(cluster, component),
         "size" => components::hosts_of(cluster, component).into_iter().chain(cluster.arbitrator()).collect(),
         "brick-unreached" => components::hosts_of(cluster, components::GLUSTERFS),
@@ -132,7 +131,7 @@ fn fewer_than(component: &str, below: usize) -> String {
 }
 
 impl Alert {
-    /// Whether it fires with so many members working, while its dependencies are healthy.
+    /// Whether it fires with this many members working, while its dependencies are healthy.
     pub fn fires(&self, working: usize) -> bool {
         working < self.below
     }
@@ -187,11 +186,11 @@ pub fn restrict_to_cluster(expression: &str, cluster: &str) -> String {
     let mut scoped = String::with_capacity(expression.len() * 2);
     let (mut rest, mut quoted) = (expression, false);
     while let Some(first) = rest.chars().next() {
-        let word = rest.find(|c: char| !(c.is_ascii_alphanumeric() || c == '_')).unwrap_or(rest.len());
-        let (token, behind) = rest.split_at(word.max(first.len_utf8()));
+        let word_length = rest.find(|c: char| !(c.is_ascii_alphanumeric() || c == '_')).unwrap_or(rest.len());
+        let (token, remainder) = rest.split_at(word_length.max(first.len_utf8()));
         scoped.push_str(token);
         quoted ^= token == "\"";
-        rest = behind;
+        rest = remainder;
         if !quoted && token.starts_with("quorate_") {
             let matcher = format!("{{cluster=\"{cluster}\"");
             match rest.strip_prefix('{') {
@@ -249,10 +248,11 @@ fn part_alerts(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (Str
     if total == 0 {
         return vec![];
     }
-    let for_clients = required_members(components::capabilities(cluster).iter().map(|(_, rule)| rule), &leaf, &hosts);
-    let needed = for_clients.unwrap_or(1);
+    let needed_by_clients =
+        required_members(components::capabilities(cluster).iter().map(|(_, rule)| rule), &leaf, &hosts);
+    let needed = needed_by_clients.unwrap_or(1);
     let alert = |level, below: usize, hold_s| {
-        let outage = level == Level::Lost && for_clients.is_some();
+        let outage = level == Level::Lost && needed_by_clients.is_some();
         let serving = (outage && below > 1).then(|| serving_condition(cluster, component)).flatten();
         Alert {
             component: leaf.clone(),
@@ -269,7 +269,7 @@ fn part_alerts(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (Str
     let mut alerts = Vec::new();
     // The loss of an arbitrator alone causes no outage.
     if needed > 0 {
-        alerts.push(alert(Level::Lost, needed, if for_clients.is_some() { 5 } else { 60 }));
+        alerts.push(alert(Level::Lost, needed, if needed_by_clients.is_some() { 5 } else { 60 }));
     }
     if needed < total {
         // With one spare member the group tolerates a failure; with none it does not.
@@ -282,22 +282,22 @@ fn part_alerts(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (Str
     alerts
 }
 
-/// The engine's own proof of a quorum. Thresholds assume the membership of the cluster file, and the actual group may be
-/// smaller.
+/// The PromQL condition under which the engine itself reports a quorum. Thresholds assume the membership of the cluster
+/// file, and the actual group may be smaller.
 fn serving_condition(cluster: &Cluster, component: &dyn Component) -> Option<String> {
     let probes = component.monitoring().probes(cluster, component.hosts(cluster).first()?);
     if let Some(probe) = probes.iter().find(|probe| matches!(probe.kind, ProbeKind::Etcd { .. })) {
         return Some(format!("quorate_probe_ok{{component=\"{}\",name=\"{}\"}} == 1", probe.component, probe.name));
     }
-    let of_database = components::requirements(cluster).iter().any(|r| {
-        // Such a primary stays open without a replica, but its writes block.
+    let serves_database = components::requirements(cluster).iter().any(|r| {
+        // A primary that needs a synchronous replica passes its health check without one, but its writes block.
         let blocks = matches!(r.rule, Rule::Succession { alone: false, .. });
         r.stateful
             && !blocks
             && r.subject.capability == Capability::Database
             && r.rule.leaves().iter().any(|(leaf, _)| *leaf == component.id())
     });
-    of_database.then(|| format!("quorate_verdict{{name=\"{}\"}} == 1", model::DATABASE))
+    serves_database.then(|| format!("quorate_verdict{{name=\"{}\"}} == 1", model::DATABASE))
 }
 
 /// How many members of a component must work in the worst case to satisfy all rules. `None` if no rule depends on it.
@@ -306,15 +306,16 @@ fn required_members<'r>(rules: impl IntoIterator<Item = &'r Rule>, id: &str, hos
         .into_iter()
         .filter(|rule| rule.leaves().iter().any(|(c, _)| *c == id))
         .map(|rule| {
-            let alone = project_onto(rule, id);
+            let projected = project_onto(rule, id);
             // Shortcut for groups in which any member suffices, such as 100 workers. The search would try every smaller
             // set first.
-            let enough = |one: &HostName| alone.holds(Losses::AtOnce, &|_, host| host == one || !hosts.contains(host));
-            if hosts.iter().all(enough) {
-                return usize::from(!alone.holds(Losses::AtOnce, &|_, host| !hosts.contains(host)));
+            let suffices =
+                |one: &HostName| projected.holds(Losses::AtOnce, &|_, host| host == one || !hosts.contains(host));
+            if hosts.iter().all(suffices) {
+                return usize::from(!projected.holds(Losses::AtOnce, &|_, host| !hosts.contains(host)));
             }
             hosts.len()
-                - margin(&alone, hosts, Losses::AtOnce, &|_, _| true, hosts.len()).survives.unwrap_or(hosts.len())
+                - margin(&projected, hosts, Losses::AtOnce, &|_, _| true, hosts.len()).survives.unwrap_or(hosts.len())
         })
         .max()
 }
@@ -338,7 +339,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_of_a_hundred_workers_is_enough() {
+    fn kubelet_lost_fires_only_when_all_100_workers_are_down() {
         let worker = |n| format!("    - {{ name: w{n}, address: 10.88.0.{n}, roles: [compute] }}\n");
         let more: String = (101..199).map(worker).collect();
         let text =
@@ -362,7 +363,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_maintenance_of_a_member_silences_its_symptoms() {
+    fn missing_member_symptoms_are_silenced_only_by_maintenance_of_a_member() {
         let worker = |n: u8| {
             format!(
                 "    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [compute], failureDomain: {{ rack: r{n} }} }}\n"
@@ -410,7 +411,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quorum_of_three_is_lost_with_one_and_without_margin_with_two() {
+    fn a_three_member_quorum_alerts_no_margin_at_two_up_and_lost_at_one() {
         use Level::{Lost, NoMargin};
         for component in ["etcd", "galera"] {
             let levels = levels(&component_alerts(model::Preset::ThreeNode, component));
@@ -419,7 +420,7 @@ mod tests {
     }
 
     #[test]
-    fn one_of_three_gateways_is_enough() {
+    fn gateways_alert_lost_only_when_all_three_are_down() {
         use Level::{Lost, NoMargin, Reduced};
         for component in ["gateway", "vip", "balancer"] {
             let levels = levels(&component_alerts(model::Preset::ThreeNode, component));
@@ -433,12 +434,12 @@ mod tests {
     }
 
     #[test]
-    fn two_members_and_an_arbitrator_have_no_margin_without_any_of_them() {
+    fn galera_with_an_arbitrator_alerts_no_margin_after_any_single_failure() {
         use Level::{Lost, NoMargin};
         let cluster = model::parse(include_str!("../../../examples/galera-arbitrator.yaml")).unwrap();
-        let of = |id: &str| alerts(&cluster).into_iter().filter(|a| a.component == id).collect::<Vec<_>>();
-        assert_eq!(levels(&of("galera")), [Some(Lost), Some(NoMargin), None]);
-        assert_eq!(levels(&of("arbitrator")), [Some(NoMargin), None]);
+        let alerts_of = |id: &str| alerts(&cluster).into_iter().filter(|a| a.component == id).collect::<Vec<_>>();
+        assert_eq!(levels(&alerts_of("galera")), [Some(Lost), Some(NoMargin), None]);
+        assert_eq!(levels(&alerts_of("arbitrator")), [Some(NoMargin), None]);
     }
 
     #[test]
@@ -463,7 +464,7 @@ mod tests {
     }
 
     #[test]
-    fn vanished_exporters_count_as_lost_members() {
+    fn missing_metric_series_count_as_failed_members() {
         let alert = component_alerts(model::Preset::ThreeNode, "etcd").pop().unwrap();
         assert_eq!(alert.name(), "QuorateEtcdLost");
         assert_eq!(

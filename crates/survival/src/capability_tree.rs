@@ -32,7 +32,7 @@ pub struct CapabilityTree {
     pub losses: Vec<Loss>,
 }
 
-/// Builds the tree of a rule, assuming that the hosts in `without` have already failed.
+/// Builds the tree of a rule, assuming that the hosts in `failed_hosts` have already failed.
 ///
 /// # Errors
 /// If the tree fails its check, which cannot happen for a rule of a validated cluster.
@@ -40,18 +40,18 @@ pub fn capability_tree(
     cluster: &Cluster,
     name: &str,
     rule: &Rule,
-    without: &[HostName],
+    failed_hosts: &[HostName],
     losses: Losses,
     granularity: Granularity,
 ) -> Result<CapabilityTree, TreeError> {
     // A host that has already failed is a house event.
-    let hosts = without.iter().map(|h| (h.clone(), Input::Constant(true))).collect();
+    let hosts = failed_hosts.iter().map(|h| (h.clone(), Input::Constant(true))).collect();
     let by_name = cluster.hosts.iter().map(|h| (&h.name, h)).collect();
-    let mut made =
+    let mut tree_builder =
         TreeBuilder { cluster, by_name, losses, granularity, builder: Builder::new(name), known: Vec::new(), hosts };
-    let top = made.failure(rule);
-    let tree = made.builder.finish(top)?;
-    Ok(CapabilityTree { tree, losses: made.known })
+    let top = tree_builder.failure(rule);
+    let tree = tree_builder.builder.finish(top)?;
+    Ok(CapabilityTree { tree, losses: tree_builder.known })
 }
 
 struct TreeBuilder<'a> {
@@ -68,8 +68,8 @@ struct TreeBuilder<'a> {
 impl TreeBuilder<'_> {
     /// The input that is true when the rule does not hold.
     fn failure(&mut self, rule: &Rule) -> Input {
-        if let Some((needs, of)) = rule.needs(self.losses) {
-            let inputs: Vec<Input> = of.iter().map(|r| self.failure(r)).collect();
+        if let Some((needs, children)) = rule.needs(self.losses) {
+            let inputs: Vec<Input> = children.iter().map(|r| self.failure(r)).collect();
             return match (inputs.len(), needs) {
                 (_, 0) => Input::Constant(false),
                 (n, needs) if needs > n => Input::Constant(true),
@@ -80,7 +80,9 @@ impl TreeBuilder<'_> {
         }
         match rule {
             Rule::Up { component, host } => self.down(component, host),
-            Rule::Outside(what) if self.granularity != Granularity::Hosts => self.event(Loss::Outside(what.clone())),
+            Rule::Outside(dependency) if self.granularity != Granularity::Hosts => {
+                self.event(Loss::Outside(dependency.clone()))
+            }
             _ => Input::Constant(false),
         }
     }

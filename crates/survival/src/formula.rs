@@ -2,7 +2,7 @@
 //!
 //! Every inner node counts its children that hold, and holds while the count reaches its threshold. `all`, `any` and
 //! `at_least` differ in the threshold alone. Rules are monotone, so a loss can only make nodes stop holding, and a
-//! change climbs no further than the first node that does not flip.
+//! change propagates only up to the first node that does not flip.
 
 use std::collections::BTreeMap;
 
@@ -14,25 +14,25 @@ struct Node {
     parent: Option<usize>,
     /// How many children must hold.
     needs: usize,
-    /// How many do.
+    /// How many children hold.
     holding: usize,
 }
 
 /// A rule over the hosts that can be lost.
 pub struct Formula {
     nodes: Vec<Node>,
-    /// Per host of the list: the parents of its leaves that hold.
+    /// For each host, the parents of its leaves that hold.
     leaves: Vec<Vec<usize>>,
 }
 
 impl Formula {
     /// Compiles a rule for the current state. `up` is called once per leaf.
     pub fn new(rule: &Rule, hosts: &[HostName], losses: Losses, up: &dyn Fn(&str, &HostName) -> bool) -> Self {
-        // A node above the rule, so that a rule of a single leaf needs no other treatment.
+        // A node above the rule, so that a rule of a single leaf needs no special case.
         let top = Node { parent: None, needs: 1, holding: 0 };
         let mut formula = Self { nodes: vec![top], leaves: vec![Vec::new(); hosts.len()] };
-        let places = hosts.iter().enumerate().map(|(place, host)| (host, place)).collect();
-        if formula.add(rule, 0, &places, losses, up) {
+        let host_index = hosts.iter().enumerate().map(|(index, host)| (host, index)).collect();
+        if formula.add(rule, 0, &host_index, losses, up) {
             formula.nodes[0].holding = 1;
         }
         formula
@@ -43,23 +43,23 @@ impl Formula {
         &mut self,
         rule: &Rule,
         parent: usize,
-        places: &BTreeMap<&HostName, usize>,
+        host_index: &BTreeMap<&HostName, usize>,
         losses: Losses,
         up: &dyn Fn(&str, &HostName) -> bool,
     ) -> bool {
         if let Rule::Up { component, host } = rule {
             let holds = up(component, host);
-            if let (true, Some(place)) = (holds, places.get(host)) {
-                self.leaves[*place].push(parent);
+            if let (true, Some(index)) = (holds, host_index.get(host)) {
+                self.leaves[*index].push(parent);
             }
             return holds;
         }
         // External dependencies are assumed to work.
         let Some((needs, rules)) = rule.needs(losses) else { return true };
-        let here = self.nodes.len();
+        let node = self.nodes.len();
         self.nodes.push(Node { parent: Some(parent), needs, holding: 0 });
-        let holding = rules.iter().filter(|r| self.add(r, here, places, losses, up)).count();
-        self.nodes[here].holding = holding;
+        let holding = rules.iter().filter(|r| self.add(r, node, host_index, losses, up)).count();
+        self.nodes[node].holding = holding;
         holding >= needs
     }
 
@@ -70,26 +70,26 @@ impl Formula {
 
     /// The hosts whose loss can contribute to a failure while at most `limit` are lost.
     ///
-    /// A node with more spare children than `limit` hosts have leaves below it keeps holding, and so shields these
-    /// leaves. This removes the workers from "any of a thousand workers".
+    /// If a node has more spare children than `limit` hosts can take down, it always holds, so its leaves cannot
+    /// matter. This removes the workers from "any of a thousand workers".
     pub fn candidates(&self, limit: usize) -> Vec<usize> {
         let path = |leaf: &usize| std::iter::successors(Some(*leaf), |node| self.nodes[*node].parent);
-        let mut most_leaves = vec![0_usize; self.nodes.len()];
+        let mut max_leaves = vec![0_usize; self.nodes.len()];
         for leaves in &self.leaves {
             let mut below: BTreeMap<usize, usize> = BTreeMap::new();
             leaves.iter().flat_map(path).for_each(|node| *below.entry(node).or_default() += 1);
             for (node, count) in below {
-                most_leaves[node] = most_leaves[node].max(count);
+                max_leaves[node] = max_leaves[node].max(count);
             }
         }
         let can_fail = |node: usize| {
             let spare = self.nodes[node].holding.checked_sub(self.nodes[node].needs);
-            spare.is_some_and(|spare| spare < most_leaves[node].saturating_mul(limit))
+            spare.is_some_and(|spare| spare < max_leaves[node].saturating_mul(limit))
         };
         (0..self.leaves.len()).filter(|host| self.leaves[*host].iter().any(|leaf| path(leaf).all(can_fail))).collect()
     }
 
-    /// All leaves of the host stop holding.
+    /// Marks all leaves of the host as failed.
     pub fn lose(&mut self, host: usize) {
         for &leaf in &self.leaves[host] {
             let mut at = Some(leaf);
@@ -100,7 +100,7 @@ impl Formula {
         }
     }
 
-    /// Undoes [`Self::lose`] of a host that is lost.
+    /// Undoes [`Self::lose`]. The host must be lost.
     pub fn restore(&mut self, host: usize) {
         for &leaf in &self.leaves[host] {
             let mut at = Some(leaf);

@@ -6,7 +6,7 @@ use components::{Capability, Losses, Rule};
 use model::{Cluster, HostName};
 use serde::{Deserialize, Serialize};
 
-/// A basic event. [`Lost`] evaluates its effect.
+/// A basic event. [`LossSet`] evaluates its effect.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Loss {
@@ -54,7 +54,7 @@ impl<'a> Lost<'a> {
                     let members = cluster.hosts.iter().filter(|h| h.failure_domain.get(kind) == Some(name));
                     lost.hosts.extend(members.map(|h| h.name.as_str()));
                 }
-                Loss::Outside(what) => _ = lost.outside.insert(what),
+                Loss::Outside(dependency) => _ = lost.outside.insert(dependency),
             }
         }
         lost
@@ -79,7 +79,7 @@ impl<'a> Lost<'a> {
     /// Like [`Self::capabilities`], for the given rules.
     pub fn holding(&self, rules: &[(Capability, Rule)], losses: Losses) -> Vec<(Capability, bool)> {
         let up = |c: &str, h: &HostName| self.leaves(c, h);
-        let holds = |rule: &Rule| rule.holds_with(losses, &up, &|what| !self.outside.contains(what));
+        let holds = |rule: &Rule| rule.holds_with(losses, &up, &|dependency| !self.outside.contains(dependency));
         rules.iter().map(|(capability, rule)| (*capability, holds(rule))).collect()
     }
 }

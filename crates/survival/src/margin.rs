@@ -23,10 +23,10 @@ pub struct Margin {
     pub smallest: Vec<Vec<HostName>>,
 }
 
-/// The margin of a rule where `up` says which leaves hold now. A host that is lost takes all its leaves with it.
+/// The margin of a rule. `up` returns whether a leaf holds now. Losing a host fails all its leaves.
 ///
-/// Tries every set of up to `limit` hosts out of `hosts`, smaller sets first, so the answer is exact. Time grows with
-/// the hosts that can matter to the power of `limit`; large groups of hosts that replace each other are not among them.
+/// Tries every set of up to `limit` of the `hosts`, smallest first, so the result is exact. The time is O(n^`limit`),
+/// where n counts only hosts that can affect the result. Large groups of interchangeable hosts do not count.
 pub fn margin(
     rule: &Rule,
     hosts: &[HostName],
@@ -43,34 +43,38 @@ pub fn margin(
         let mut fatal = Vec::new();
         search(&mut formula, &candidates, size, &mut Vec::new(), &mut fatal);
         if !fatal.is_empty() {
-            let named = |set: Vec<usize>| set.into_iter().map(|h| hosts[h].clone()).collect();
-            return Margin { works: true, survives: Some(size - 1), smallest: fatal.into_iter().map(named).collect() };
+            let to_names = |set: Vec<usize>| set.into_iter().map(|h| hosts[h].clone()).collect();
+            return Margin {
+                works: true,
+                survives: Some(size - 1),
+                smallest: fatal.into_iter().map(to_names).collect(),
+            };
         }
     }
     Margin { works: true, survives: None, smallest: Vec::new() }
 }
 
-/// Collects the fatal sets that consist of `lost` and `more` additional `candidates`. No smaller set may be fatal.
+/// Collects the fatal sets that consist of `lost` and `remaining` additional `candidates`. No smaller set may be fatal.
 fn search(
     formula: &mut Formula,
     candidates: &[usize],
-    more: usize,
+    remaining: usize,
     lost: &mut Vec<usize>,
     fatal: &mut Vec<Vec<usize>>,
 ) {
-    let Some(rest) = more.checked_sub(1) else {
+    let Some(rest) = remaining.checked_sub(1) else {
         if !formula.holds() {
             fatal.push(lost.clone());
         }
         return;
     };
-    for (place, &host) in candidates.iter().enumerate() {
-        if fatal.len() >= MAX_FATAL_SETS || candidates.len() - place < more {
+    for (index, &host) in candidates.iter().enumerate() {
+        if fatal.len() >= MAX_FATAL_SETS || candidates.len() - index < remaining {
             return;
         }
         formula.lose(host);
         lost.push(host);
-        search(formula, &candidates[place + 1..], rest, lost, fatal);
+        search(formula, &candidates[index + 1..], rest, lost, fatal);
         lost.pop();
         formula.restore(host);
     }

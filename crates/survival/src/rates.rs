@@ -17,8 +17,8 @@ pub struct Rate {
 }
 
 impl Rate {
-    /// The share of time in which it is down: MTTR / (MTBF + MTTR), the steady state of a repairable item (IEC 61078,
-    /// with MTBF counted from repair to failure).
+    /// MTTR / (MTBF + MTTR), the steady state of a repairable item (IEC 61078, with MTBF counted from repair to
+    /// failure).
     pub fn unavailability(self) -> f64 {
         self.mttr_hours / (self.mtbf_hours + self.mttr_hours)
     }
@@ -52,17 +52,17 @@ pub fn of(cluster: &Cluster, loss: &Loss) -> Rate {
     with_host(cluster, loss, host)
 }
 
-/// Like [`of`], for callers that have already looked up the host.
+/// Like [`rate_of`], for callers that have already looked up the host.
 pub(crate) fn with_host(cluster: &Cluster, loss: &Loss, host: Option<&Host>) -> Rate {
     let configured = &cluster.availability;
-    let (own, general, default) = match loss {
+    let (per_host, cluster_wide, default) = match loss {
         Loss::Host(_) => (host.and_then(|h| h.availability), configured.host, HOST),
         Loss::Component { .. } => (None, configured.component, COMPONENT),
         Loss::Domain { .. } => (None, configured.domain, DOMAIN),
         Loss::Cut { .. } => (None, configured.cut, CUT),
         Loss::Outside(_) => (None, configured.outside, OUTSIDE),
     };
-    let configured = own.or(general);
+    let configured = per_host.or(cluster_wide);
     configured.map_or(default, |a| Rate { mtbf_hours: a.mtbf_hours, mttr_hours: a.mttr_hours })
 }
 
@@ -73,15 +73,14 @@ const YEAR_MINUTES: f64 = 365.2425 * 24.0 * 60.0;
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Availability {
-    /// The share of time in which it works.
+    /// The fraction of time in which the capability works.
     pub availability: f64,
-    /// −log₁₀ of the unavailability; `None` when nothing can take it down.
+    /// −log₁₀ of the unavailability; `None` if the capability cannot fail.
     pub nines: Option<f64>,
     pub minutes_per_year: f64,
 }
 
 impl Availability {
-    /// From the share of time in which it is down.
     pub fn new(unavailability: f64) -> Self {
         Self {
             availability: 1.0 - unavailability,

@@ -50,12 +50,12 @@ impl Serialize for Others {
     }
 }
 
-/// Evaluates every capability on both sides of a cut around `near`.
+/// Evaluates every capability on both sides of a partition that isolates `near`.
 pub fn sides(cluster: &Cluster, name: &str, near: &BTreeSet<HostName>) -> Sides {
     Cuts::new(cluster, &BTreeSet::new()).around(name.to_owned(), near.clone())
 }
 
-/// The cuts around every failure domain that is not the whole cluster, in the order of their kinds and names.
+/// One partition per failure domain that is not the whole cluster, sorted by kind and name.
 pub fn domain_cuts(cluster: &Cluster) -> Vec<Sides> {
     domain_cuts_without(cluster, &BTreeSet::new())
 }
@@ -80,7 +80,7 @@ pub(crate) fn domain_cuts_without(cluster: &Cluster, failed: &BTreeSet<HostName>
 /// size.
 struct Cuts {
     hosts: Arc<[HostName]>,
-    /// With all hosts up, and with all hosts down.
+    /// `all` has all hosts up, and `none` has all hosts down.
     all: Formulas,
     none: Formulas,
 }
@@ -107,7 +107,7 @@ impl Cuts {
     }
 }
 
-/// A node of a formula. It holds if at least `needs` of its inputs do.
+/// A node of a formula. It holds if at least `threshold` of its inputs do.
 struct Node {
     parent: Option<usize>,
     needs: usize,
@@ -135,38 +135,38 @@ impl Formulas {
     }
 
     fn add(&mut self, rule: &Rule, parent: Option<usize>) -> usize {
-        let place = self.nodes.len();
+        let index = self.nodes.len();
         // A partition is a simultaneous loss. A leaf is a node with one input.
         let inner = rule.needs(Losses::AtOnce);
         self.nodes.push(Node { parent, needs: inner.map_or(1, |(needs, _)| needs), holding: 0 });
         let holding = match (rule, inner) {
             (Rule::Up { host, .. }, _) => {
-                self.leaves.entry(host.clone()).or_default().push(place);
+                self.leaves.entry(host.clone()).or_default().push(index);
                 usize::from(self.up)
             }
             (_, Some((_, of))) => of
                 .iter()
                 .filter(|rule| {
-                    let input = self.add(rule, Some(place));
+                    let input = self.add(rule, Some(index));
                     self.holds(input)
                 })
                 .count(),
             // External dependencies are assumed to work.
             (_, None) => 1,
         };
-        self.nodes[place].holding = holding;
-        place
+        self.nodes[index].holding = holding;
+        index
     }
 
-    fn holds(&self, place: usize) -> bool {
-        self.nodes[place].holding >= self.nodes[place].needs
+    fn holds(&self, index: usize) -> bool {
+        self.nodes[index].holding >= self.nodes[index].needs
     }
 
-    /// The capabilities with these hosts in the other state.
-    fn with(&mut self, others: &BTreeSet<HostName>) -> Vec<(Capability, bool)> {
-        self.set_hosts(others, !self.up);
+    /// Evaluates each capability with these hosts temporarily toggled.
+    fn with(&mut self, hosts: &BTreeSet<HostName>) -> Vec<(Capability, bool)> {
+        self.set_hosts(hosts, !self.up);
         let found = self.tops.iter().map(|(capability, top)| (*capability, self.holds(*top))).collect();
-        self.set_hosts(others, self.up);
+        self.set_hosts(hosts, self.up);
         found
     }
 
@@ -174,12 +174,12 @@ impl Formulas {
         let leaves: Vec<usize> = hosts.iter().filter_map(|h| self.leaves.get(h)).flatten().copied().collect();
         for leaf in leaves {
             let mut next = Some(leaf);
-            while let Some(place) = next {
-                let before = self.holds(place);
-                let holding = &mut self.nodes[place].holding;
+            while let Some(index) = next {
+                let before = self.holds(index);
+                let holding = &mut self.nodes[index].holding;
                 *holding = if up { *holding + 1 } else { *holding - 1 };
                 // Propagate to the parent only after a change.
-                next = self.nodes[place].parent.filter(|_| self.holds(place) != before);
+                next = self.nodes[index].parent.filter(|_| self.holds(index) != before);
             }
         }
     }

@@ -13,7 +13,6 @@ use crate::loss::Loss;
 use crate::rates::Availability;
 use crate::sides::{Sides, domain_cuts_without};
 
-/// The options of a survey.
 #[derive(Clone, Debug)]
 pub struct SurveyOptions {
     /// Cut sets up to this many losses are listed.
@@ -39,7 +38,7 @@ pub struct Survey {
     pub without: Vec<HostName>,
     pub capabilities: Vec<CapabilitySurvey>,
     pub single_points: Vec<SinglePoint>,
-    /// The parts that run once, on a host that Kubernetes chooses.
+    /// The platform's parts that have one replica, on a host that Kubernetes chooses.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub single_parts: Vec<Note>,
     /// The capabilities on each side when a failure domain is partitioned.
@@ -73,11 +72,11 @@ pub struct CapabilitySurvey {
     pub cut_sets: Vec<String>,
     /// `None` if the tree is too large for an exact calculation. There is no approximation.
     pub availability: Option<Availability>,
-    /// The events that matter most, by Fussell-Vesely; empty where there is no availability.
+    /// The top events by Fussell-Vesely importance; empty if `availability` is `None`.
     pub importance: Vec<LossImportance>,
 }
 
-/// How much one basic event matters.
+/// The importance measures of one basic event.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LossImportance {
@@ -133,7 +132,6 @@ fn survey_with_limits(cluster: &Cluster, options: &SurveyOptions, limits: Limits
 const MARGIN_SEARCH_DEPTH: usize = 4;
 /// Limits a tree to about 120 MB and to seconds instead of minutes. A thousand hosts need a hundredth of it.
 pub const MAX_NODES: usize = 4_000_000;
-/// How many events the importance ranking lists.
 const MAX_RANKED_EVENTS: usize = 10;
 
 fn survey_capability(
@@ -144,10 +142,10 @@ fn survey_capability(
     limits: Limits,
 ) -> Result<(CapabilitySurvey, Vec<SinglePoint>), AnalysisError> {
     let without: BTreeSet<&HostName> = options.without.iter().collect();
-    let left = |_: &str, host: &HostName| !without.contains(host);
-    let works = rule.holds(Losses::AtOnce, &left);
+    let is_up = |_: &str, host: &HostName| !without.contains(host);
+    let works = rule.holds(Losses::AtOnce, &is_up);
     // If the earlier failures would break a group when simultaneous, do not assume that they were sequential.
-    let rule = &if works { rule.as_settled(&left) } else { rule.clone() };
+    let rule = &if works { rule.as_settled(&is_up) } else { rule.clone() };
     let analyze = |losses, granularity| {
         LossAnalysis::new(TreeRequest {
             cluster,
@@ -185,8 +183,8 @@ fn survey_capability(
         other => Some(other?),
     };
     // The probability that hundreds of hosts fail together underflows, and zero would mean that nothing can fail.
-    let least = if rule.holds(Losses::AtOnce, &|_, _| false) { 0.0 } else { f64::MIN_POSITIVE };
-    let unavailability = unavailability.map(|share| share.max(least));
+    let min_unavailability = if rule.holds(Losses::AtOnce, &|_, _| false) { 0.0 } else { f64::MIN_POSITIVE };
+    let unavailability = unavailability.map(|share| share.max(min_unavailability));
     let importance = if unavailability.is_some() { all.analysis.importance()? } else { vec![] };
     let mut importance: Vec<LossImportance> = importance
         .into_iter()
@@ -236,8 +234,8 @@ fn single_points(cluster: &Cluster, capability: Capability, losses: &[Loss]) -> 
             Loss::Component { host, .. } => !known.contains(&Loss::Host(host.clone())),
             Loss::Domain { kind, name } => !covered.contains(&(kind, name)),
             Loss::Cut { kind, name } => {
-                let whole = Loss::Domain { kind: kind.clone(), name: name.clone() };
-                !covered.contains(&(kind, name)) && !known.contains(&whole)
+                let domain = Loss::Domain { kind: kind.clone(), name: name.clone() };
+                !covered.contains(&(kind, name)) && !known.contains(&domain)
             }
             Loss::Host(_) | Loss::Outside(_) => true,
         })
@@ -277,9 +275,9 @@ impl LossAnalysis {
     }
 
     /// The cut sets of the smallest existing order, and all others up to `order`.
-    fn sets(&mut self, search: usize, order: usize, most: usize) -> Result<Vec<Vec<Loss>>, AnalysisError> {
-        let smallest = self.analysis.cut_set_counts(Some(search))?.smallest().unwrap_or(0);
-        let sets = self.analysis.cut_sets(Some(order.max(smallest)), most)?;
+    fn sets(&mut self, search_depth: usize, order: usize, max_sets: usize) -> Result<Vec<Vec<Loss>>, AnalysisError> {
+        let smallest = self.analysis.cut_set_counts(Some(search_depth))?.smallest().unwrap_or(0);
+        let sets = self.analysis.cut_sets(Some(order.max(smallest)), max_sets)?;
         Ok(sets.into_iter().map(|set| set.into_iter().map(|e| self.losses[e.0].clone()).collect()).collect())
     }
 }
@@ -325,12 +323,12 @@ mod tests {
     fn an_oversized_tree_omits_only_availability_and_importance() {
         let limits = Limits { nodes: 50_000, ..Limits::default() };
         let found = survey_with_limits(&sprawling(), &SurveyOptions::default(), limits).unwrap();
-        let of = |capability| found.capabilities.iter().find(|c| c.capability == capability).unwrap();
-        let storage = of(Capability::Storage);
+        let result_of = |capability| found.capabilities.iter().find(|c| c.capability == capability).unwrap();
+        let storage = result_of(Capability::Storage);
         assert_eq!((storage.availability, storage.importance.len()), (None, 0));
         assert_eq!((storage.works, storage.margin), (true, Some(1)));
         assert!(storage.cut_sets[1].parse::<u128>().unwrap() > 90);
         // Small trees are unaffected.
-        assert!(of(Capability::Coordination).availability.is_some());
+        assert!(result_of(Capability::Coordination).availability.is_some());
     }
 }

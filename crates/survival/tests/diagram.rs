@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use survival::diagram::{Analysis, AnalysisError, Limits};
 use survival::fault_tree::{BasicEvent, Builder, EventId, FaultTree, Gate, GateId, GateKind, Input, TreeError};
 
-/// Whether a tree's top event occurs in a state, where bit n says that event n has happened.
+/// Whether a tree's top event occurs in a state, in which bit n is set if event n has occurred.
 fn occurs(tree: &FaultTree, state: u32) -> bool {
     // Gates only depend on gates before them in these tests.
     let mut gates = Vec::new();
@@ -36,14 +36,14 @@ fn all_states(tree: &FaultTree) -> impl Iterator<Item = u32> {
 }
 
 fn weight(tree: &FaultTree, state: u32) -> f64 {
-    let each = tree.events.iter().enumerate().map(|(at, event)| {
+    let factors = tree.events.iter().enumerate().map(|(index, event)| {
         let p = event.probability.unwrap();
-        if state >> at & 1 == 1 { p } else { 1.0 - p }
+        if state >> index & 1 == 1 { p } else { 1.0 - p }
     });
-    each.product()
+    factors.product()
 }
 
-/// The probability of the top event, if `fixed` says of an event whether it has happened.
+/// The probability of the top event, optionally with one event `fixed` as occurred or not.
 fn probability(tree: &FaultTree, fixed: Option<(usize, bool)>) -> f64 {
     let mut tree = tree.clone();
     if let Some((event, happened)) = fixed {
@@ -52,12 +52,12 @@ fn probability(tree: &FaultTree, fixed: Option<(usize, bool)>) -> f64 {
     all_states(&tree).filter(|state| occurs(&tree, *state)).map(|state| weight(&tree, state)).sum()
 }
 
-/// The minimal states in which the top event occurs: sets of events such that it occurs when exactly they happen.
+/// The minimal cut sets, by brute force.
 fn minimal(tree: &FaultTree) -> Vec<Vec<EventId>> {
     let occurring: Vec<u32> = all_states(tree).filter(|state| occurs(tree, *state)).collect();
     let contains = |big: u32, small: u32| big != small && big & small == small;
     let minimal = occurring.iter().filter(|state| !occurring.iter().any(|other| contains(**state, *other)));
-    let events = |state: &u32| (0..tree.events.len()).filter(|at| state >> at & 1 == 1).map(EventId).collect();
+    let events = |state: &u32| (0..tree.events.len()).filter(|index| state >> index & 1 == 1).map(EventId).collect();
     let mut sets: Vec<Vec<EventId>> = minimal.map(events).collect();
     sets.sort_by_key(|set| (set.len(), set.clone()));
     sets
@@ -120,7 +120,7 @@ fn check(tree: &FaultTree) {
     }
 }
 
-/// Up to `events` events and gates that only depend on what comes before them.
+/// Random trees with up to `events` events. A gate depends only on events and earlier gates.
 fn trees(events: usize, coherent: bool) -> impl Strategy<Value = FaultTree> {
     let gate = (0..if coherent { 3usize } else { 10 }, prop::collection::vec(any::<u16>(), 1..6), 0..5usize, 0..3usize);
     let probabilities = prop::collection::vec((1..1000u32).prop_map(|p| f64::from(p) / 1000.0), 1..=events);
@@ -128,20 +128,20 @@ fn trees(events: usize, coherent: bool) -> impl Strategy<Value = FaultTree> {
         let events: Vec<BasicEvent> = probabilities
             .into_iter()
             .enumerate()
-            .map(|(at, p)| BasicEvent { name: format!("e{at}"), probability: Some(p) })
+            .map(|(index, p)| BasicEvent { name: format!("e{index}"), probability: Some(p) })
             .collect();
         let mut gates: Vec<Gate> = Vec::new();
-        for (at, (kind, picks, k, more)) in specifications.into_iter().enumerate() {
+        for (index, (kind, picks, k, spread)) in specifications.into_iter().enumerate() {
             let mut inputs: Vec<Input> = picks
                 .into_iter()
                 .map(|pick| {
                     // One in about sixty is a house event; gates are preferred, so that trees are deep.
                     let pick = usize::from(pick);
-                    let place = pick / 64 % (events.len() + 2 * at);
+                    let position = pick / 64 % (events.len() + 2 * index);
                     match pick % 64 {
                         0 => Input::Constant(pick % 128 == 0),
-                        _ if place < events.len() => Input::Event(EventId(place)),
-                        _ => Input::Gate(GateId((place - events.len()) % at)),
+                        _ if position < events.len() => Input::Event(EventId(position)),
+                        _ => Input::Gate(GateId((position - events.len()) % index)),
                     }
                 })
                 .collect();
@@ -149,7 +149,7 @@ fn trees(events: usize, coherent: bool) -> impl Strategy<Value = FaultTree> {
                 0 => GateKind::And,
                 1 => GateKind::Or,
                 2 => GateKind::AtLeast(k),
-                3 => GateKind::Cardinality { min: k, max: k + more },
+                3 => GateKind::Cardinality { min: k, max: k + spread },
                 4 => GateKind::Not,
                 5 => GateKind::Xor,
                 6 => GateKind::Nand,
@@ -161,7 +161,7 @@ fn trees(events: usize, coherent: bool) -> impl Strategy<Value = FaultTree> {
                 let first = inputs[0];
                 inputs.resize(arity, first);
             }
-            gates.push(Gate { name: format!("g{at}"), kind, inputs });
+            gates.push(Gate { name: format!("g{index}"), kind, inputs });
         }
         let top = Input::Gate(GateId(gates.len() - 1));
         FaultTree { name: "random".to_owned(), events, gates, top }
@@ -186,13 +186,13 @@ proptest! {
 /// A tree of one gate over the given number of events, each with the probability 0.1.
 fn single(kind: GateKind, events: usize) -> FaultTree {
     let mut tree = Builder::new("one gate");
-    let inputs: Vec<Input> = (0..events).map(|at| tree.event(format!("e{at}"), 0.1)).collect();
+    let inputs: Vec<Input> = (0..events).map(|index| tree.event(format!("e{index}"), 0.1)).collect();
     let top = tree.gate("top", kind, inputs);
     tree.finish(top).unwrap()
 }
 
 #[test]
-fn every_gate_has_its_probability_and_cut_sets() {
+fn every_gate_kind_yields_the_known_probability_and_cut_sets() {
     let cases = [
         (GateKind::And, 3, 0.001, vec![0, 0, 0, 1]),
         (GateKind::Or, 3, 0.271, vec![0, 3]),
@@ -260,7 +260,7 @@ fn cut_set_counts_saturate() {
 
 /// Recursion would overflow the call stack here.
 #[test]
-fn deep_trees_and_long_orders_are_no_problem() {
+fn deep_trees_do_not_overflow_the_stack() {
     let mut tree = Builder::new("deep");
     let mut top = tree.event("e0", 0.5);
     for at in 1..20_000 {
@@ -274,7 +274,7 @@ fn deep_trees_and_long_orders_are_no_problem() {
 }
 
 #[test]
-fn a_diagram_beyond_the_limit_says_what_to_do() {
+fn exceeding_the_node_limit_suggests_limiting_the_order() {
     // This diagram is large for every variable order, because all pairs must be distinguished.
     let mut tree = Builder::new("grid");
     let events: Vec<Vec<Input>> =
@@ -292,7 +292,7 @@ fn a_diagram_beyond_the_limit_says_what_to_do() {
 }
 
 #[test]
-fn unknown_probabilities_only_matter_where_they_are_needed() {
+fn unknown_probabilities_fail_only_calculations_that_need_them() {
     let mut tree = Builder::new("unknown");
     let (a, b) = (tree.event("a", None), tree.event("b", 0.5));
     let top = tree.and([a, b]);
@@ -314,13 +314,13 @@ fn invalid_trees_are_rejected() {
         gates: gates.to_vec(),
         top,
     };
-    let (a, loose) = (Input::Event(EventId(0)), Input::Event(EventId(7)));
+    let (a, undefined) = (Input::Event(EventId(0)), Input::Event(EventId(7)));
     let (first, second) = (Input::Gate(GateId(0)), Input::Gate(GateId(1)));
     let path = ["x", "y", "x"].map(str::to_owned).to_vec();
     let cases = [
         (tree(&[], &[]), TreeError::UndefinedTop { what: "gate", index: 0 }),
         (
-            tree(&[event("a", 0.1)], &[gate("x", GateKind::Or, &[a, loose])]),
+            tree(&[event("a", 0.1)], &[gate("x", GateKind::Or, &[a, undefined])]),
             TreeError::Undefined { gate: "x".to_owned(), what: "event", index: 7 },
         ),
         (

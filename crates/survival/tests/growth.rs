@@ -1,4 +1,4 @@
-//! Calculating takes time in proportion to the hosts, not to their square.
+//! Checks that the survey's CPU time is not quadratic in the number of hosts.
 
 use rustix::time::{ClockId, clock_gettime};
 use survival::survey::{SurveyOptions, survey};
@@ -36,8 +36,8 @@ fn processor_seconds(hosts: usize) -> f64 {
 }
 
 #[test]
-fn time_grows_no_faster_than_n_log_n() {
-    /// More hosts fit the processor's caches less well.
+fn survey_time_grows_no_faster_than_n_log_n() {
+    /// Allows for more CPU cache misses with more hosts.
     const CACHE_SLOWDOWN: f64 = 1.3;
     let best = |hosts, runs| (0..runs).map(|_| processor_seconds(hosts)).fold(f64::INFINITY, f64::min);
     let n_log_n = |n: f64| n * n.ln();

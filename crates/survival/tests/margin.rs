@@ -27,7 +27,7 @@ fn sets(margin: &Margin) -> String {
 }
 
 #[test]
-fn margins_calculated_by_hand() {
+fn margins_match_hand_calculated_values() {
     let h = hosts(5);
     let pair = |n: usize| Rule::All(vec![Rule::up("vip", &h[n]), Rule::up("gateway", &h[n])]);
     type Case = (&'static str, Rule, &'static [&'static str], Option<usize>, &'static str);
@@ -87,7 +87,7 @@ fn a_broken_rule_has_no_margin() {
 }
 
 #[test]
-fn a_component_that_is_down_leaves_its_host_in_use() {
+fn a_host_whose_component_is_down_adds_no_redundancy() {
     // n1's gateway is down, although n1 could still hold the address. Only the loss of n2 is fatal.
     let h = hosts(2);
     let rule = Rule::Any(h.iter().map(|x| Rule::All(vec![Rule::up("vip", x), Rule::up("gateway", x)])).collect());
@@ -97,7 +97,7 @@ fn a_component_that_is_down_leaves_its_host_in_use() {
 }
 
 #[test]
-fn a_hundred_hosts_are_quick() {
+fn the_margin_search_over_100_hosts_takes_under_2_seconds() {
     let h = hosts(100);
     let chains = |c: &str| h.iter().map(|x| Rule::All(vec![Rule::up("agent", x), Rule::up(c, x)])).collect::<Vec<_>>();
     let rule = Rule::All(vec![
@@ -166,7 +166,7 @@ proptest! {
 }
 
 #[test]
-fn a_thousand_hosts_that_replace_each_other_are_not_searched() {
+fn the_margin_search_skips_1000_interchangeable_hosts() {
     let h: Vec<HostName> = (1..=1000).map(|n| HostName(format!("n{n}"))).collect();
     let workers =
         Rule::Any(h[3..].iter().map(|host| Rule::All(vec![Rule::up("a", host), Rule::up("b", host)])).collect());

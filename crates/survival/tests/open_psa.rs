@@ -15,7 +15,6 @@ fn tree(definitions: &str) -> String {
     format!("<opsa-mef><define-fault-tree name=\"t\">{definitions}</define-fault-tree></opsa-mef>")
 }
 
-/// Three basic events.
 const EVENTS: &str = r#"
     <define-basic-event name="a"><float value="0.1"/></define-basic-event>
     <define-basic-event name="b"><float value="0.2"/></define-basic-event>
@@ -65,7 +64,7 @@ fn every_connective_is_read() {
 }
 
 #[test]
-fn every_expression_has_its_value() {
+fn every_expression_evaluates_to_the_expected_value() {
     let two = |tag: &str, x: f64, y: f64| format!("<{tag}><float value=\"{x}\"/><float value=\"{y}\"/></{tag}>");
     let one = |tag: &str, x: f64| format!("<{tag}><float value=\"{x}\"/></{tag}>");
     let many = |tag: &str, values: &[f64]| {
@@ -175,7 +174,7 @@ fn names_are_looked_up_in_their_container_first() {
 }
 
 #[test]
-fn every_top_of_every_tree_is_found_and_events_without_probability_are_too() {
+fn all_top_gates_are_found_and_probabilities_are_optional() {
     let text = "<opsa-mef>
         <define-fault-tree name=\"first\">
             <define-gate name=\"one\"><and><event name=\"a\"/><gate name=\"shared\"/></and></define-gate>
@@ -210,7 +209,7 @@ fn group(model: &str, members: usize, factors: &[(usize, f64)]) -> String {
 
 /// The probability that all three members fail, from those of the events that fail one, two and all three.
 fn all_three(one: f64, two: f64, three: f64) -> f64 {
-    // Without the common one: all members must be hit by singles and pairs.
+    // Without the event that fails all three, single and pair events must cover all members.
     let mut sum = 0.0;
     for pairs in 0..8u32 {
         let hit = [pairs & 0b011, pairs & 0b101, pairs & 0b110].map(|pair| pair != 0);
@@ -221,7 +220,7 @@ fn all_three(one: f64, two: f64, three: f64) -> f64 {
 }
 
 #[test]
-fn common_causes_follow_their_models() {
+fn common_cause_probabilities_match_each_ccf_model() {
     let q = 0.1;
     let cases = [
         ("beta-factor", vec![(3, 0.2)], (q * 0.8, 0.0, q * 0.2)),
@@ -299,16 +298,16 @@ fn errors_include_their_position() {
             "parameter depends on itself: p → q → p",
         ),
     ];
-    for (text, (line, column), words) in cases {
+    for (text, (line, column), expected) in cases {
         let error = model(&text).unwrap_err();
-        let shown = error.to_string();
-        assert!(shown.contains(words), "{shown}");
-        assert_eq!((error.line, error.column), (line, column), "{shown}");
+        let message = error.to_string();
+        assert!(message.contains(expected), "{message}");
+        assert_eq!((error.line, error.column), (line, column), "{message}");
     }
 }
 
 #[test]
-fn broken_common_causes_are_refused() {
+fn invalid_common_cause_groups_are_rejected() {
     let cases = [
         (group("beta-factor", 1, &[(1, 0.2)]), "two members"),
         (group("beta-factor", 3, &[(2, 0.2)]), "expected level 3"),
@@ -318,10 +317,10 @@ fn broken_common_causes_are_refused() {
         (group("alpha-factor", 3, &[(1, 1.2)]), "probability 1.2"),
         (group("alpha-factor", 40, &(1..=40).map(|level| (level, 0.02)).collect::<Vec<_>>()), "too many events"),
     ];
-    for (text, words) in cases {
+    for (text, expected) in cases {
         let options = Options { common_cause: true, ..Options::default() };
         let error = read(&[Source { name: "ccf", text: &text }], options).unwrap_err();
-        assert!(error.to_string().contains(words), "{error}");
+        assert!(error.to_string().contains(expected), "{error}");
     }
 }
 
@@ -329,31 +328,31 @@ fn broken_common_causes_are_refused() {
 #[test]
 fn long_chains_are_read() {
     let mut text = String::new();
-    for at in 0..30_000 {
-        let next = at + 1;
+    for n in 0..30_000 {
+        let next = n + 1;
         text +=
-            &format!("<define-gate name=\"g{at}\"><or><event name=\"a\"/><gate name=\"g{next}\"/></or></define-gate>");
-        text += &format!("<define-parameter name=\"p{at}\"><parameter name=\"p{next}\"/></define-parameter>");
+            &format!("<define-gate name=\"g{n}\"><or><event name=\"a\"/><gate name=\"g{next}\"/></or></define-gate>");
+        text += &format!("<define-parameter name=\"p{n}\"><parameter name=\"p{next}\"/></define-parameter>");
     }
     text += "<define-gate name=\"g30000\"><event name=\"a\"/></define-gate>";
     text += "<define-parameter name=\"p30000\"><float value=\"0.5\"/></define-parameter>";
     text += "<define-basic-event name=\"a\"><parameter name=\"p0\"/></define-basic-event>";
     assert!(close(probability(&only(&model(&tree(&text)).unwrap())), 0.5));
-    let circle = text.replace(
+    let cyclic = text.replace(
         "<define-gate name=\"g30000\"><event name=\"a\"/>",
         "<define-gate name=\"g30000\"><gate name=\"g0\"/>",
     );
-    let error = model(&tree(&circle)).unwrap_err();
+    let error = model(&tree(&cyclic)).unwrap_err();
     assert!(matches!(&error.problem, Problem::Cycle { path, .. } if path.len() < 300), "{error}");
 }
 
 #[test]
 fn written_models_round_trip() {
-    let mut made = Builder::new("a tree <with> names & more");
+    let mut original = Builder::new("a tree <with> names & more");
     let events: Vec<Input> = ["host db1 down", "host-db1-down", "host_db1_down", "-", "2 & \"3\" <4>", "日本"]
         .iter()
         .zip([0.1, 0.2, 0.3, 1e-300, 0.1 + 0.2, 0.6])
-        .map(|(name, p)| made.event(*name, p))
+        .map(|(name, p)| original.event(*name, p))
         .collect();
     let kinds = [
         GateKind::And,
@@ -368,23 +367,23 @@ fn written_models_round_trip() {
         GateKind::Nor,
     ];
     let mut gates: Vec<Input> =
-        kinds.iter().map(|kind| made.gate(format!("{kind:?}"), *kind, events.clone())).collect();
-    gates.push(made.gate("not", GateKind::Not, [events[0]]));
-    gates.push(made.gate("iff", GateKind::Iff, [events[0], events[1]]));
-    gates.push(made.gate("imply", GateKind::Imply, [events[0], events[1]]));
-    gates.push(made.gate("twice", GateKind::AtLeast(3), [events[0], events[0], events[1], events[2], events[0]]));
-    gates.push(made.gate("single", GateKind::And, [events[5]]));
-    gates.push(made.gate("none", GateKind::Or, []));
-    gates.push(made.gate("house", GateKind::Or, [Input::Constant(true), events[1]]));
-    let top = made.gate("top", GateKind::Xor, gates);
-    let made = made.finish(top).unwrap();
-    let read = only(&model(&write(&[&made])).unwrap());
+        kinds.iter().map(|kind| original.gate(format!("{kind:?}"), *kind, events.clone())).collect();
+    gates.push(original.gate("not", GateKind::Not, [events[0]]));
+    gates.push(original.gate("iff", GateKind::Iff, [events[0], events[1]]));
+    gates.push(original.gate("imply", GateKind::Imply, [events[0], events[1]]));
+    gates.push(original.gate("twice", GateKind::AtLeast(3), [events[0], events[0], events[1], events[2], events[0]]));
+    gates.push(original.gate("single", GateKind::And, [events[5]]));
+    gates.push(original.gate("none", GateKind::Or, []));
+    gates.push(original.gate("house", GateKind::Or, [Input::Constant(true), events[1]]));
+    let top = original.gate("top", GateKind::Xor, gates);
+    let original = original.finish(top).unwrap();
+    let read = only(&model(&write(&[&original])).unwrap());
     let mut probabilities =
-        [&made, &read].map(|tree| tree.events.iter().filter_map(|e| e.probability).collect::<Vec<_>>());
+        [&original, &read].map(|tree| tree.events.iter().filter_map(|e| e.probability).collect::<Vec<_>>());
     probabilities.iter_mut().for_each(|list| list.sort_by(f64::total_cmp));
     assert_eq!(probabilities[0], probabilities[1]);
-    assert!(close(probability(&made), probability(&read)));
-    assert_eq!(counts(&made), counts(&read));
+    assert!(close(probability(&original), probability(&read)));
+    assert_eq!(counts(&original), counts(&read));
     let names: Vec<&str> = read.events.iter().map(|event| event.name.as_str()).collect();
     assert_eq!(names.len(), 6);
     assert!(names.contains(&"host_db1_down") && names.contains(&"host_db1_down_2") && names.contains(&"host-db1-down"));
@@ -412,7 +411,7 @@ fn results_match_scram_on_its_examples() {
         let sources: Vec<Source<'_>> = files.iter().zip(&texts).map(|(name, text)| Source { name, text }).collect();
         let found = only(&read(&sources, Options::default()).unwrap());
         assert_eq!(counts(&found), by_order, "{files:?}");
-        // It prints six digits.
+        // SCRAM prints six digits.
         assert!((probability(&found) / expected - 1.0).abs() < 1e-5, "{files:?} {}", probability(&found));
     }
 }

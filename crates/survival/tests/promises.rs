@@ -58,19 +58,18 @@ impl Plan {
         self.rule(capability).holds(Losses::AtOnce, &|_, host| !lost.contains(&host.as_str()))
     }
 
-    /// A capability's external dependencies.
     fn external_dependencies(&self, capability: Capability) -> Vec<String> {
         let mut found = Vec::new();
         collect(&self.rule(capability), &mut found);
         found
     }
 
-    /// What `apply` cannot deploy yet, and where.
+    /// The components that `apply` cannot deploy yet, with their hosts.
     fn undeployable(&self) -> String {
-        let of = |(c, hosts): &(&dyn components::Component, Vec<&model::Host>)| {
+        let describe = |(c, hosts): &(&dyn components::Component, Vec<&model::Host>)| {
             format!("{} {}", c.id(), hosts.iter().map(|h| h.name.as_str()).collect::<Vec<_>>().join(","))
         };
-        components::undeployable(&self.cluster).iter().map(of).collect::<Vec<_>>().join("; ")
+        components::undeployable(&self.cluster).iter().map(describe).collect::<Vec<_>>().join("; ")
     }
 
     fn hosts(&self) -> Vec<&str> {
@@ -78,16 +77,16 @@ impl Plan {
     }
 }
 
-fn collect(rule: &Rule, into: &mut Vec<String>) {
+fn collect(rule: &Rule, found: &mut Vec<String>) {
     match rule {
-        Rule::Outside(what) => into.push(what.clone()),
+        Rule::Outside(name) => found.push(name.clone()),
         Rule::Up { .. } => {}
         Rule::All(of)
         | Rule::Any(of)
         | Rule::AtLeast { of, .. }
         | Rule::Quorum { of, .. }
         | Rule::Succession { of, .. } => {
-            of.iter().for_each(|r| collect(r, into));
+            of.iter().for_each(|r| collect(r, found));
         }
     }
 }
@@ -98,14 +97,14 @@ fn claim(requirement: &str, plan: &Plan, capability: Capability, expected: &str)
     assert_eq!(plan.survives(capability, Losses::AtOnce), expected, "{requirement}: {}", capability.id());
 }
 
-/// Asserts its tolerance of sequential failures.
+/// Asserts a capability's tolerance of sequential failures.
 #[track_caller]
 fn claim_sequential(requirement: &str, plan: &Plan, capability: Capability, expected: &str) {
     assert_eq!(plan.survives(capability, Losses::Settled), expected, "{requirement}: {} settled", capability.id());
 }
 
 #[test]
-fn cloudpods_on_three_hosts() {
+fn cloudpods_on_three_hosts_survives_any_one_host() {
     let plan = plan("cloudpods-3");
     let vips: Vec<&str> = plan.cluster.vips().map(|(e, _)| e.name.as_str()).collect();
     assert_eq!(vips, ["platform", "database"], "CP-2: two VIPs");
@@ -177,7 +176,7 @@ fn the_infrastructure_of_rainbond_6_and_rancher_2_survives_any_one_host() {
 }
 
 #[test]
-fn dce_with_a_standby_for_its_bootstrap_host() {
+fn dce_with_a_standby_bootstrap_host_survives_any_one_host() {
     let plan = plan("dce-5");
     claim("DCE-1", &plan, Artifacts, "1: node4+node1");
     claim("DCE-15", &plan, Coordination, "1: node1+node2 node1+node3 node2+node3");
@@ -185,7 +184,7 @@ fn dce_with_a_standby_for_its_bootstrap_host() {
 }
 
 #[test]
-fn cloudpods_on_four_hosts() {
+fn cloudpods_on_four_hosts_survives_any_host_but_the_database() {
     let plan = plan("cloudpods-4");
     assert_eq!(plan.cluster.vips().count(), 1, "CP-4: one VIP");
     assert_eq!(plan.cluster.etcd_members().len(), 3, "CP-6: three control hosts");
@@ -203,7 +202,7 @@ fn cloudpods_on_four_hosts() {
 }
 
 #[test]
-fn cloudpods_on_five_hosts() {
+fn cloudpods_on_five_hosts_survives_a_control_and_a_database_host() {
     let plan = plan("cloudpods-5");
     assert_eq!(plan.cluster.vips().count(), 2, "CP-5: two VIPs");
     for control in ["node1", "node2", "node3"] {
@@ -230,15 +229,14 @@ fn a_third_database_host_tolerates_no_more_simultaneous_failures() {
         "    - { name: db2, address: 10.88.0.15, roles: [database] }\n",
         "    - { name: db2, address: 10.88.0.15, roles: [database] }\n    - { name: db3, address: 10.88.0.16, roles: [database] }\n",
     );
-    // Which two of the three are the primary and its synchronous replica is not known: any pair may hold the last
-    // acknowledged write alone.
+    // Any two of the three may be the primary and its synchronous replica, which alone hold the latest writes.
     claim("CP-5 with three", &plan, Database, "1: node1+node2 node1+node3 node2+node3 db1+db2 db1+db3 db2+db3");
     // With sequential failures, the third host becomes synchronous in between, and the last one continues alone.
     claim_sequential("CP-5 with three", &plan, Database, "1: node1+node2 node1+node3 node2+node3");
 }
 
 #[test]
-fn writes_that_wait_for_a_replica_stop_with_the_last_one() {
+fn on_replica_loss_block_makes_both_database_hosts_single_points() {
     let block = ("replication: {}", "replication: { onReplicaLoss: block }");
     let plan = changed("cloudpods-5", block.0, block.1);
     claim("CP-5 with block", &plan, Database, "0: db1 db2");
@@ -246,7 +244,7 @@ fn writes_that_wait_for_a_replica_stop_with_the_last_one() {
 }
 
 #[test]
-fn rainbond_5_1_with_shared_roles() {
+fn rainbond_5_1_with_shared_roles_survives_any_one_host() {
     let plan = plan("rainbond-5.1-shared");
     for manager in ["manage1", "manage2", "manage3"] {
         assert!(plan.works_without(Control, &[manager]), "R51-7: management works without {manager}");
@@ -269,7 +267,7 @@ fn rainbond_5_1_with_shared_roles() {
 }
 
 #[test]
-fn rainbond_5_1_with_split_roles() {
+fn rainbond_5_1_with_split_roles_survives_any_one_host() {
     let plan = plan("rainbond-5.1-split");
     let managers = "manage1+manage2 manage1+manage3 manage2+manage3";
     claim("R51-1", &plan, Control, &format!("1: {managers} compute1+compute2"));
@@ -285,14 +283,14 @@ fn rainbond_5_1_with_split_roles() {
     assert!(plan.works_without(Control, &["gateway1", "gateway2", "gateway3"]), "R51-17: managers have their own VIP");
     assert_eq!(plan.external_dependencies(Control), ["database: 10.88.0.201:3306"], "R51-5");
     assert_eq!(plan.undeployable(), "");
-    let unsaid = changed("rainbond-5.1-split", "      portsBy: platform\n", "");
-    assert_eq!(unsaid.undeployable(), plan.undeployable(), "the managers' address follows who listens");
-    let ours = changed("rainbond-5.1-split", "      portsBy: platform\n", "      portsBy: quorate\n");
-    assert_eq!(ours.undeployable(), "vip manage1,manage2,manage3");
+    let by_default = changed("rainbond-5.1-split", "      portsBy: platform\n", "");
+    assert_eq!(by_default.undeployable(), plan.undeployable(), "the managers' address follows who listens");
+    let by_quorate = changed("rainbond-5.1-split", "      portsBy: platform\n", "      portsBy: quorate\n");
+    assert_eq!(by_quorate.undeployable(), "vip manage1,manage2,manage3");
 }
 
 #[test]
-fn rainbond_5_1_refuses_what_its_guide_forbids() {
+fn layouts_that_the_rainbond_5_1_guide_forbids_are_rejected() {
     let shared = text("rainbond-5.1-shared");
     let codes = |from: &str, to: &str| -> Vec<&str> {
         assert_eq!(shared.matches(from).count(), 1, "{from}");
@@ -340,7 +338,7 @@ fn storage_on_three_hosts_needs_two_of_them() {
 }
 
 #[test]
-fn rainbond_5_17_with_its_own_services() {
+fn rainbond_5_17_with_builtin_services_has_single_points_of_failure() {
     let plan = plan("rainbond-5.17");
     assert_eq!(plan.cluster.etcd_members().len(), 3, "R517-1: three hosts with shared roles");
     claim("R517-4", &plan, Ingress, "2: node1+node2+node3");
@@ -359,7 +357,7 @@ fn rainbond_5_17_with_its_own_services() {
 }
 
 #[test]
-fn rainbond_5_17_with_external_services() {
+fn rainbond_5_17_with_external_services_survives_any_one_host() {
     let plan = plan("rainbond-5.17-external");
     let pairs = "1: node1+node2 node1+node3 node2+node3";
     claim("R517-13", &plan, Control, pairs);
@@ -384,7 +382,7 @@ fn rainbond_5_17_with_external_services() {
 }
 
 #[test]
-fn rancher_1_6_with_one_maxscale() {
+fn rancher_1_6_with_one_maxscale_has_a_single_point_of_failure() {
     let plan = plan("rancher-1.6");
     assert_eq!(plan.cluster.database_members().len(), 3, "RA16-2: three Galera hosts");
     claim("RA16-8", &plan, Database, "0: db1");
@@ -406,7 +404,7 @@ fn rancher_1_6_with_one_maxscale() {
 }
 
 #[test]
-fn rancher_1_6_with_a_maxscale_pair() {
+fn rancher_1_6_with_a_maxscale_pair_survives_any_one_host() {
     let plan = changed("rancher-1.6", "host: db1, through", "vip: 10.88.0.101, candidates: [db1, db2], through");
     claim("RA16-8", &plan, Database, "1: db1+db2 db1+db3 db2+db3");
     claim_sequential("RA16-8", &plan, Database, "1: db1+db2 db1+db3 db2+db3");
@@ -416,7 +414,7 @@ fn rancher_1_6_with_a_maxscale_pair() {
 
 /// The arbitrator's vote counts like a member's, so any two simultaneous failures among the three are fatal.
 #[test]
-fn galera_on_two_hosts_with_an_arbitrator() {
+fn galera_on_two_hosts_with_an_arbitrator_survives_any_one_host() {
     let plan = plan("galera-arbitrator");
     let pairs = "1: node1+node2 node1+node3 node2+node3";
     claim("RA16-2 with two", &plan, Database, pairs);
@@ -435,9 +433,9 @@ fn galera_on_two_hosts_with_an_arbitrator() {
     assert!(!four.works_without(Database, &["node1", "db3", "db4"]));
 }
 
-/// The architectures that no document asks for, but `quorate init` offers.
+/// The architectures that `quorate init` offers in addition to the required ones.
 #[test]
-fn presets() {
+fn presets_have_the_expected_database_margin() {
     claim("single", &plan("single"), Database, "0: node1");
     claim("three-node", &plan("three-node"), Database, "1: node1+node2 node1+node3 node2+node3");
     claim("five-node", &plan("five-node"), Database, "1: node1+node2 node3+node4 node3+node5 node4+node5");
@@ -460,7 +458,7 @@ fn a_service_survives_any_one_host() {
 }
 
 #[test]
-fn one_service_link_is_enough_and_none_is_not() {
+fn ingress_and_database_need_one_service_network_link() {
     let plan = plan("networks");
     claim("networks", &plan, Database, "1: node1+node2 node1+node3 node2+node3");
     for (capability, needs_a_link) in [(Ingress, true), (Database, true), (Coordination, false)] {
@@ -474,14 +472,14 @@ fn one_service_link_is_enough_and_none_is_not() {
 #[test]
 fn every_example_has_a_test() {
     let directory = format!("{}/../../examples", env!("CARGO_MANIFEST_DIR"));
-    let there: BTreeSet<String> = std::fs::read_dir(directory)
+    let examples: BTreeSet<String> = std::fs::read_dir(directory)
         .unwrap()
         .map(|entry| entry.unwrap().path())
         .filter(|path| path.extension().is_some_and(|e| e == "yaml"))
         .map(|path| path.file_stem().unwrap().to_str().unwrap().to_owned())
         .collect();
-    assert!(there.len() >= 11, "{there:?}");
-    for name in there {
-        assert!(include_str!("promises.rs").contains(&format!("plan(\"{name}\")")), "no test speaks of {name}.yaml");
+    assert!(examples.len() >= 11, "{examples:?}");
+    for name in examples {
+        assert!(include_str!("promises.rs").contains(&format!("plan(\"{name}\")")), "no test covers {name}.yaml");
     }
 }

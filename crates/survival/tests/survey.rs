@@ -76,7 +76,7 @@ fn uniform_cluster(count: usize) -> Cluster {
 }
 
 #[test]
-fn margins_for_simultaneous_and_sequential_failures() {
+fn margins_distinguish_simultaneous_from_sequential_failures() {
     let five = without(&uniform_cluster(5), &[]);
     let margins = |s: &Survey, c| (result_of(s, c).margin, result_of(s, c).margin_settled);
     // Galera recounts its votes down to two; etcd never does.
@@ -128,7 +128,7 @@ fn a_survey_agrees_with_the_margins_of_status() {
     }
 }
 
-/// The single points of a capability in one line, each with what runs there.
+/// The single points of a capability in one line, each with its components.
 fn single_points(survey: &Survey, capability: Capability) -> String {
     let points = survey.single_points.iter().filter(|p| p.capability == capability);
     let reported = points.map(|p| match p.components.as_slice() {
@@ -173,7 +173,7 @@ fn an_external_dependency_is_a_single_point_of_failure() {
     let points = single_points(&found, Database);
     assert!(points.starts_with("outside database: mysql.example.com"), "{points}");
     assert!(result_of(&found, Database).works);
-    // No host of the cluster matters to it.
+    // The external database depends on no host of the cluster.
     assert_eq!((result_of(&found, Database).margin, result_of(&found, Database).survives_any_two), (None, true));
     let outside = Rate { mtbf_hours: 999.0, mttr_hours: 1.0 }.unavailability();
     assert_eq!(rates::of(&example("single"), &Loss::Outside("x".into())).unavailability(), outside);
@@ -207,8 +207,8 @@ fn capabilities_broken_by_failed_hosts_are_reported_as_lost() {
 }
 
 #[test]
-fn losses_in_the_past_leave_galera_a_smaller_group() {
-    // Three of five are left, and they are the group now.
+fn earlier_host_failures_shrink_the_galera_quorum() {
+    // The remaining three of five form the new Galera group.
     let found = without(&uniform_cluster(5), &["n1", "n2"]);
     assert_eq!((result_of(&found, Database).works, result_of(&found, Database).margin), (true, Some(1)));
     assert_eq!((result_of(&found, Coordination).works, result_of(&found, Coordination).margin), (true, Some(0)));
@@ -223,19 +223,19 @@ fn assert_close(found: f64, expected: f64, what: &str) {
     assert!((found - expected).abs() < 1e-12, "{what}: {found} is not {expected}");
 }
 
-/// The chance that a host is lost, for whatever reason.
+/// The probability that a host is down, including failures and partitions of its failure domains.
 fn host_down(cluster: &Cluster, host: &HostName) -> f64 {
     let domains = &cluster.host(host).unwrap().failure_domain;
-    let of = |loss: &Loss| rates::of(cluster, loss).unavailability();
+    let unavailability = |loss: &Loss| rates::of(cluster, loss).unavailability();
     let racks = domains.iter().flat_map(|(kind, name)| {
         let (kind, name) = (kind.clone(), name.clone());
         [Loss::Domain { kind: kind.clone(), name: name.clone() }, Loss::Cut { kind, name }]
     });
-    1.0 - racks.chain([Loss::Host(host.clone())]).map(|l| 1.0 - of(&l)).product::<f64>()
+    1.0 - racks.chain([Loss::Host(host.clone())]).map(|l| 1.0 - unavailability(&l)).product::<f64>()
 }
 
-/// The chance that a rule does not hold, by adding up every state of its hosts and components. No two hosts share a
-/// failure domain.
+/// The probability that a rule does not hold, summed over all states of its hosts and components. Assumes that no two
+/// hosts share a failure domain.
 fn brute_force_unavailability(cluster: &Cluster, rule: &Rule) -> f64 {
     let leaves: BTreeSet<(&str, &HostName)> = rule.leaves().into_iter().collect();
     let mut parts: BTreeMap<(&str, &HostName), f64> = BTreeMap::new();
@@ -244,15 +244,15 @@ fn brute_force_unavailability(cluster: &Cluster, rule: &Rule) -> f64 {
         parts.insert((component, host), rates::of(cluster, &own).unavailability());
         parts.insert(("", host), host_down(cluster, host));
     }
-    let places: BTreeMap<_, usize> = parts.keys().copied().zip(0..).collect();
-    let chances: Vec<f64> = parts.values().copied().collect();
+    let bit_indexes: BTreeMap<_, usize> = parts.keys().copied().zip(0..).collect();
+    let probabilities: Vec<f64> = parts.values().copied().collect();
     let state = |down: u32| {
-        let is_up = |part: (&str, &HostName)| places.get(&part).is_none_or(|p| down >> p & 1 == 0);
+        let is_up = |part: (&str, &HostName)| bit_indexes.get(&part).is_none_or(|p| down >> p & 1 == 0);
         let up = |c: &str, h: &HostName| is_up((c, h)) && is_up(("", h));
-        let chance = |(p, chance): (usize, &f64)| if down >> p & 1 == 1 { *chance } else { 1.0 - chance };
-        if rule.holds(Losses::AtOnce, &up) { 0.0 } else { chances.iter().enumerate().map(chance).product() }
+        let factor = |(bit, p): (usize, &f64)| if down >> bit & 1 == 1 { *p } else { 1.0 - p };
+        if rule.holds(Losses::AtOnce, &up) { 0.0 } else { probabilities.iter().enumerate().map(factor).product() }
     };
-    (0..1_u32 << chances.len()).map(state).sum()
+    (0..1_u32 << probabilities.len()).map(state).sum()
 }
 
 #[test]
@@ -270,10 +270,16 @@ fn availability_equals_the_sum_over_every_state() {
 }
 
 #[test]
-fn the_availability_of_a_quorum_by_hand() {
-    let of = |mtbf_hours, mttr_hours| mttr_hours / (mtbf_hours + mttr_hours);
-    // Host, process, rack, way to the rack.
-    let up = [of(3139.0, 4.0), of(4380.0, 0.5), of(89_352.0, 4.0), of(43_800.0, 1.0)].map(|p: f64| 1.0 - p);
+fn quorum_availability_matches_the_two_of_three_formula() {
+    let unavailability = |mtbf_hours, mttr_hours| mttr_hours / (mtbf_hours + mttr_hours);
+    // Host, process, rack, network path to the rack.
+    let up = [
+        unavailability(3139.0, 4.0),
+        unavailability(4380.0, 0.5),
+        unavailability(89_352.0, 4.0),
+        unavailability(43_800.0, 1.0),
+    ]
+    .map(|p: f64| 1.0 - p);
     let p = 1.0 - up.iter().product::<f64>();
     let survey = without(&example("three-node"), &[]);
     let found = survey.capabilities.iter().find(|c| c.capability == Coordination).unwrap();
@@ -281,7 +287,7 @@ fn the_availability_of_a_quorum_by_hand() {
 }
 
 #[test]
-fn the_rates_of_the_file_are_used() {
+fn failure_rates_in_the_cluster_file_override_the_defaults() {
     let general = "  availability: { host: { mtbfHours: 90, mttrHours: 10 }, cut: { mtbfHours: 999, mttrHours: 1 } }\n  database:";
     let text = text("three-node")
         .replacen(
@@ -314,15 +320,15 @@ fn every_example_is_surveyed_without_duplicates() {
     for name in EXAMPLES {
         let found = without(&example(name), &[]);
         for capability in &found.capabilities {
-            let what = format!("{name} {}", capability.capability.id());
-            assert!(capability.works, "{what}");
+            let case = format!("{name} {}", capability.capability.id());
+            assert!(capability.works, "{case}");
             let availability = capability.availability.unwrap().availability;
-            assert!((0.9..=1.0).contains(&availability), "{what}: {availability}");
+            assert!((0.9..=1.0).contains(&availability), "{case}: {availability}");
             let sets: BTreeSet<_> = capability.smallest.iter().collect();
-            assert_eq!(sets.len(), capability.smallest.len(), "{what}");
-            let alone = found.single_points.iter().filter(|p| p.capability == capability.capability).count();
-            let first = capability.cut_sets.first().map_or(0, |c| c.parse().unwrap());
-            assert!(alone <= first && (alone > 0) == (first > 0), "{what}: {alone} of {first}");
+            assert_eq!(sets.len(), capability.smallest.len(), "{case}");
+            let singles = found.single_points.iter().filter(|p| p.capability == capability.capability).count();
+            let order_1 = capability.cut_sets.first().map_or(0, |c| c.parse().unwrap());
+            assert!(singles <= order_1 && (singles > 0) == (order_1 > 0), "{case}: {singles} of {order_1}");
         }
     }
 }
@@ -359,7 +365,7 @@ fn each_side_of_a_partition_is_evaluated_separately() {
 }
 
 #[test]
-fn quorum_capabilities_never_serve_on_both_sides() {
+fn no_partition_causes_split_brain_in_quorum_capabilities() {
     for cluster in [example("three-node"), example("five-node"), uniform_cluster(5)] {
         let hosts = &cluster.hosts;
         for near in 1..(1_u32 << hosts.len()) - 1 {
@@ -386,7 +392,7 @@ fn rules() -> impl Strategy<Value = Rule> {
     })
 }
 
-/// The minimal sets of losses after which a rule does not hold: all that are fatal, without those that contain another.
+/// The fatal sets of losses that contain no other fatal set, as bit masks.
 fn minimal(count: usize, fatal: impl Fn(u32) -> bool) -> BTreeSet<u32> {
     let all: Vec<u32> = (0..1 << count).filter(|set| fatal(*set)).collect();
     all.iter().copied().filter(|set| !all.iter().any(|other| other != set && other & set == *other)).collect()
@@ -400,23 +406,24 @@ proptest! {
         let cluster = example("five-node");
         let hosts: Vec<HostName> = cluster.hosts.iter().map(|h| h.name.clone()).collect();
         let without: Vec<HostName> = lost.into_iter().map(|n| hosts[n - 1].clone()).collect();
-        let left = |h: &HostName| !without.contains(h);
-        let candidates: Vec<&HostName> = hosts.iter().filter(|h| left(h)).collect();
+        let remains = |h: &HostName| !without.contains(h);
+        let candidates: Vec<&HostName> = hosts.iter().filter(|h| remains(h)).collect();
         for losses in [Losses::AtOnce, Losses::Settled] {
-            let made = capability_tree(&cluster, "t", &rule, &without, losses, Granularity::Hosts).unwrap();
-            let mut analysis = Analysis::new(&made.tree, Limits::default()).unwrap();
-            let named = |set: Vec<survival::fault_tree::EventId>| -> u32 {
-                let place = |l: &Loss| candidates.iter().position(|h| *l == Loss::Host((*h).clone())).unwrap();
-                set.into_iter().map(|e| 1 << place(&made.losses[e.0])).sum()
+            let built = capability_tree(&cluster, "t", &rule, &without, losses, Granularity::Hosts).unwrap();
+            let mut analysis = Analysis::new(&built.tree, Limits::default()).unwrap();
+            let to_mask = |set: Vec<survival::fault_tree::EventId>| -> u32 {
+                let bit_index = |l: &Loss| candidates.iter().position(|h| *l == Loss::Host((*h).clone())).unwrap();
+                set.into_iter().map(|e| 1 << bit_index(&built.losses[e.0])).sum()
             };
-            let found: BTreeSet<u32> = analysis.cut_sets(None, usize::MAX).unwrap().into_iter().map(named).collect();
-            let gone = |set: u32, h: &HostName| candidates.iter().position(|c| *c == h).is_some_and(|p| set >> p & 1 == 1);
+            let found: BTreeSet<u32> = analysis.cut_sets(None, usize::MAX).unwrap().into_iter().map(to_mask).collect();
+            let is_lost =
+                |set: u32, h: &HostName| candidates.iter().position(|c| *c == h).is_some_and(|p| set >> p & 1 == 1);
             let expected =
-                minimal(candidates.len(), |set| !rule.holds(losses, &|_, h| left(h) && !gone(set, h)));
+                minimal(candidates.len(), |set| !rule.holds(losses, &|_, h| remains(h) && !is_lost(set, h)));
             prop_assert_eq!(&found, &expected);
 
             // The margin in `status` follows from the smallest of them.
-            let reported = margin(&rule, &hosts, losses, &|_, h| left(h), 5);
+            let reported = margin(&rule, &hosts, losses, &|_, h| remains(h), 5);
             prop_assert_eq!(reported.works, !expected.contains(&0));
             if reported.works {
                 let smallest = expected.iter().map(|s| s.count_ones() as usize).min();
@@ -430,8 +437,8 @@ proptest! {
         let cluster = uniform_cluster(5);
         // The same rule over hosts that share no rack.
         let rule = renamed(&rule);
-        let made = capability_tree(&cluster, "t", &rule, &[], Losses::AtOnce, Granularity::Everything).unwrap();
-        let found = Analysis::new(&made.tree, Limits::default()).unwrap().probability().unwrap();
+        let built = capability_tree(&cluster, "t", &rule, &[], Losses::AtOnce, Granularity::Everything).unwrap();
+        let found = Analysis::new(&built.tree, Limits::default()).unwrap().probability().unwrap();
         let expected = brute_force_unavailability(&cluster, &rule);
         prop_assert!((found - expected).abs() < 1e-12, "{found} is not {expected}");
     }

@@ -25,7 +25,7 @@ pub enum NotText {
     WrongEncoding { line: usize, encoding: &'static str },
 }
 
-/// The text, without a byte order mark. UTF-16 is recognised by its mark, or by the zeroes between its characters.
+/// Decodes the text and strips its byte order mark. UTF-16 is recognised by that mark or by its zero bytes.
 ///
 /// # Errors
 /// If the bytes are in another encoding. They are not converted, because a wrong guess would change the text.
@@ -39,7 +39,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
     match std::str::from_utf8(bytes) {
         Ok(text) => Ok(text.to_owned()),
-        // In another encoding the last character may be the only one beyond ASCII.
+        // Report truncation only after valid non-ASCII text: otherwise, the last bytes may be in another encoding.
         Err(error) if error.error_len().is_none() && !bytes[..error.valid_up_to()].is_ascii() => {
             Err(NotText::CutOff { line: line(bytes, error.valid_up_to()) })
         }
@@ -48,11 +48,11 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     }
 }
 
-/// Encodes `text` with the encoding and byte order mark that [`decode`] detects in `former`.
-pub fn encode_like(former: &[u8], text: &str) -> Vec<u8> {
+/// Encodes `text` with the encoding and byte order mark that [`decode`] detects in `original`.
+pub fn encode_like(original: &[u8], text: &str) -> Vec<u8> {
     let marks: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
-    let mut bytes = marks.into_iter().find(|mark| former.starts_with(mark)).unwrap_or_default().to_vec();
-    match utf16(former) {
+    let mut bytes = marks.into_iter().find(|mark| original.starts_with(mark)).unwrap_or_default().to_vec();
+    match utf16(original) {
         Some(Order::Little) => bytes.extend(text.encode_utf16().flat_map(u16::to_le_bytes)),
         Some(Order::Big) => bytes.extend(text.encode_utf16().flat_map(u16::to_be_bytes)),
         None => bytes.extend(text.bytes()),
@@ -94,7 +94,6 @@ pub fn decode_xml(bytes: &[u8]) -> Result<String, NotText> {
     Err(NotText::WrongEncoding { line: line(bytes, read), encoding: encoding.name() })
 }
 
-/// The encoding that an XML declaration names.
 fn declared_encoding(bytes: &[u8]) -> Option<&[u8]> {
     let start = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
     let end = start.iter().take(200).position(|b| *b == b'>')?;
@@ -105,11 +104,11 @@ fn declared_encoding(bytes: &[u8]) -> Option<&[u8]> {
     value.split(|b| b == quote).next()
 }
 
-fn line(bytes: &[u8], at: usize) -> usize {
-    bytes.iter().take(at).filter(|b| **b == b'\n').count() + 1
+fn line(bytes: &[u8], offset: usize) -> usize {
+    bytes.iter().take(offset).filter(|b| **b == b'\n').count() + 1
 }
 
-/// Whether the text has only a few characters beyond ASCII, all of them common in GBK. The detector often takes so few for
+/// Whether the text has only a few non-ASCII characters, all common in GBK. The detector often misreads such text as
 /// Korean.
 fn is_short_gbk(bytes: &[u8]) -> bool {
     let is_common = |run: &[u8]| run.chunks(2).all(|pair| matches!(pair, [0xa1..=0xa3 | 0xb0..=0xd7, 0xa1..=0xfe]));
@@ -196,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn a_few_chinese_characters_are_not_taken_for_korean() {
+    fn short_gbk_text_is_not_detected_as_korean() {
         for word in ["密码", "测试", "副本数", "管理员：公司"] {
             let text = format!("a: 1 # {word}\n");
             let decoded = decode(&encoding_rs::GBK.encode(&text).0);
@@ -205,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn xml_is_read_as_it_declares() {
+    fn xml_is_decoded_with_its_declared_encoding() {
         let xml = |label: &str| format!("<?xml version='1.0' encoding='{label}'?>\n<a>水泵</a>\n");
         let text = xml("gb2312");
         assert_eq!(decode_xml(&encoding_rs::GBK.encode(&text).0).as_deref(), Ok(text.as_str()));

@@ -41,7 +41,7 @@ fn version(text: &str) -> String {
     URL_SAFE_NO_PAD.encode(digest(&SHA256, text.as_bytes()))
 }
 
-/// Editors in browsers use only `\n`.
+/// Converts line endings to `\n`, which editors in browsers use.
 fn saved_file(path: &Path, text: Option<&str>) -> SavedFile {
     SavedFile {
         path: path.display().to_string(),
@@ -71,17 +71,17 @@ async fn save_file(State(workspace): State<Arc<Workspace>>, Json(request): Json<
 fn save(path: &Path, request: &SaveFile) -> Result<SavedFile, ApiError> {
     let conflict =
         || ApiError::new(StatusCode::CONFLICT, Note::new("console-file-changed").with("path", path.display()));
-    let former = read(path)?;
-    if former.as_deref().map(version) != request.based_on {
+    let previous = read(path)?;
+    if previous.as_deref().map(version) != request.based_on {
         return Err(conflict());
     }
     let mut text = request.text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
-    if former.as_ref().is_some_and(|former| former.contains("\r\n")) {
+    if previous.as_ref().is_some_and(|previous| previous.contains("\r\n")) {
         text = text.replace('\n', "\r\n");
     }
     ClusterFile::validate(path, &text)?;
-    let is_saved = match &former {
-        Some(former) => files::replace(path, former, &text)?,
+    let is_saved = match &previous {
+        Some(previous) => files::replace(path, previous, &text)?,
         None => files::create(path, &text)?,
     };
     if is_saved { Ok(saved_file(path, Some(&text))) } else { Err(conflict()) }

@@ -1,4 +1,4 @@
-//! Error responses. A handler returns them untranslated, and [`render`] words them in the request's language.
+//! Error responses. A handler returns them untranslated, and [`render`] translates them into the request's language.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use crate::language::Language;
 
 /// Enough for the messages of axum's extractors.
 const MAX_REJECTION: usize = 4096;
-/// Problems of a cluster file in one response. Later ones appear when these are fixed.
+/// The limit for cluster file problems in one response. Later ones appear when these are fixed.
 pub const MAX_PROBLEMS: usize = 100;
 
 #[derive(Clone)]
@@ -74,7 +74,7 @@ pub async fn render(Language(texts): Language, request: Request, next: Next) -> 
     (parts.status, parts.headers, Json(Errors { errors })).into_response()
 }
 
-/// Causes first.
+/// The failure's messages, causes first.
 pub fn messages(failure: &Failure, texts: &Texts) -> Vec<Message> {
     let mut all = failure.cause.as_deref().map(|cause| messages(cause, texts)).unwrap_or_default();
     match &failure.reason {
@@ -89,10 +89,10 @@ pub fn messages(failure: &Failure, texts: &Texts) -> Vec<Message> {
         })),
         Reason::InvalidFile(file) => {
             all.extend(file.problems.0.iter().take(MAX_PROBLEMS).map(|problem| {
-                let [what, why] = [None, Some("reason")].map(|part| texts.problem(problem, part));
+                let [summary, why] = [None, Some("reason")].map(|part| texts.problem(problem, part));
                 // Both are complete sentences.
                 let space = if texts.is_english() { " " } else { "" };
-                let text = format!("{}:{}: {what}{space}{why}", file.path.display(), problem.span.line);
+                let text = format!("{}:{}: {summary}{space}{why}", file.path.display(), problem.span.line);
                 Message { code: problem.code.to_owned(), ..Message::plain(text) }
             }))
         }

@@ -7,7 +7,7 @@ use axum::response::{IntoResponse, Response};
 use futures_util::{Stream, StreamExt};
 use serde::Serialize;
 
-/// The client then reconnects, which checks its session again.
+/// Streams end after this time. The client reconnects, which checks its session again.
 const LIFETIME: Duration = Duration::from_secs(120);
 /// A client that receives nothing for longer assumes that the server has failed.
 pub const HEARTBEAT: Duration = Duration::from_millis(500);

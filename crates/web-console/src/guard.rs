@@ -17,9 +17,9 @@ use crate::error::ApiError;
 use crate::session::Sessions;
 
 const MAX_SIGN_IN_BYTES: usize = 1024;
-/// The names of all hosts of the largest cluster.
+/// Fits the names of all hosts of the largest cluster.
 const MAX_READ_ONLY_BYTES: usize = 256 * 1024;
-/// A cluster file, in which JSON escapes line breaks and quotes.
+/// Fits a cluster file, in which JSON escapes line breaks and quotes.
 const MAX_OPERATOR_BYTES: usize = model::MAX_BYTES + model::MAX_BYTES / 4;
 const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -45,7 +45,7 @@ impl Guard {
         self.hosts.contains(name) || self.site_chain.as_ref().is_some_and(|chain| pki::covers(chain, name))
     }
 
-    /// Returns the limit for the request's body.
+    /// Checks the `Host` header, the origin and the session. Returns the size limit for the request's body.
     fn admit(&self, method: &Method, uri: &Uri, headers: &HeaderMap) -> Result<usize, ApiError> {
         let value = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or_default());
         let host = value("host").unwrap_or_default();

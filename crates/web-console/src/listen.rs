@@ -40,7 +40,7 @@ pub struct Peer(pub IpAddr);
 
 type Counts = Arc<Mutex<HashMap<IpAddr, usize>>>;
 
-/// One of the limited connections.
+/// Counts a connection towards the limits until it is dropped.
 struct Slot(Counts, IpAddr);
 
 impl Slot {

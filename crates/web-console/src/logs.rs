@@ -47,9 +47,9 @@ async fn read_logs(
         until_ms: None,
         lines: Some(page_size(query.lines)),
     };
-    let turn = Arc::clone(&reader.turn);
+    let semaphore = Arc::clone(&reader.turn);
     let read = async move { view(reader.source.get_or_init(|| SshSource::new(workspace)), filter, texts).await };
-    Ok(Json(exclusively(turn, read).await?))
+    Ok(Json(exclusively(semaphore, read).await?))
 }
 
 async fn view(source: &SshSource, filter: LogFilter, texts: Texts) -> Result<LogsView, Failure> {

@@ -24,7 +24,7 @@ use crate::views::{Monitor, RunAwareSource};
 use crate::workspace::Workspace;
 use crate::{listen, server};
 
-/// Serves until it is dropped.
+/// A running console. Dropping it stops the server.
 pub struct Console {
     address: SocketAddr,
     sessions: Arc<Sessions>,
@@ -33,14 +33,14 @@ pub struct Console {
 }
 
 impl Console {
-    /// Listens on loopback only. Port 0 selects a free one. The file need not exist yet. Every response keeps the
-    /// revision of `texts`, in the language of its request.
+    /// Listens on loopback only. Port 0 selects a free one. The file need not exist yet. Responses keep the
+    /// rewritten commands of `texts` (see `Texts::revised`), in the language of each request.
     pub async fn start(file: PathBuf, settings: Settings, port: u16, texts: Texts) -> Result<Self, Failure> {
         crate::design::check_path(&file)?;
-        let unusable =
+        let listen_error =
             |error| Failure::input(Note::new("console-cannot-listen").with("port", port).with("error", error));
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.map_err(unusable)?;
-        let address = listener.local_addr().map_err(unusable)?;
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.map_err(listen_error)?;
+        let address = listener.local_addr().map_err(listen_error)?;
         let sessions = Arc::new(Sessions::with_links(SessionInfo {
             mode: Mode::Operator,
             version: env!("CARGO_PKG_VERSION").to_owned(),

@@ -26,7 +26,7 @@ use crate::{assets, design, error, logs, runs, session, survey, views};
 )]
 struct Document;
 
-/// What only the operator's console has.
+/// The state that only the operator's console has.
 pub(crate) struct OperatorParts {
     pub workspace: Arc<Workspace>,
     pub runs: Arc<runs::Runs>,

@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_session_is_valid_on_every_host_until_it_expires_or_the_password_is_rotated() {
+    fn a_session_is_valid_on_every_host_until_expiry_or_password_rotation() {
         assert_eq!(host("first").sign_in("second", 0), None);
         let token = host("first").sign_in("first", 0).unwrap();
         assert!(host("first").verify(&token, LIFETIME_S - 1).is_some());

@@ -1,4 +1,4 @@
-//! Where the views get their data: over SSH on the operator's machine, or from the agents on a control host.
+//! The views' data source: SSH on the operator's machine, or the agents on a control host.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,18 +12,17 @@ use ops::history::Report;
 use planner::health::Health;
 use wire::ProbeReport;
 
-/// The cluster at one moment.
+/// A snapshot of the cluster's state.
 pub struct Observation {
-    /// As it was applied last.
+    /// The last applied configuration.
     pub cluster: Arc<Cluster>,
     pub health: Health,
-    /// Of the reachable hosts.
+    /// The probe results of the reachable hosts.
     pub reports: BTreeMap<HostName, Vec<ProbeReport>>,
     /// Cluster time, which the history uses.
     pub at_ms: i64,
 }
 
-/// Why there is no observation.
 pub enum Unobserved {
     NoFile(Option<Failure>),
     NotConnected(Failure),
@@ -36,7 +35,7 @@ pub trait Source: Send + Sync {
     /// The shortest time between two observations.
     fn interval(&self) -> std::time::Duration;
 
-    /// Whether it must not be asked to observe now. The views then show that the console is connecting.
+    /// Whether `observe` must not be called now. The views then show that the console is connecting.
     fn is_paused(&self) -> bool {
         false
     }

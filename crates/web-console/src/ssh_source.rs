@@ -27,7 +27,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 pub struct SshSource {
     workspace: Arc<Workspace>,
     watching: tokio::sync::Mutex<Option<Watching>>,
-    /// Of the latest observation, so that slow reads do not hold up the next one.
+    /// The connections of the latest observation. They are kept separately, so that slow reads do not delay the next.
     hosts: Arc<Mutex<Option<Hosts>>>,
 }
 
@@ -74,8 +74,8 @@ impl SshSource {
             workspace.load().map_err(|failure| Unobserved::NoFile(workspace.path.exists().then_some(failure)))?;
         let answers = Arc::new(Answers { workspace: Arc::clone(workspace), given: Mutex::default() });
         let session = Session::new(workspace.settings.clone(), answers.clone(), CancellationToken::new());
-        let in_use = InUse { watcher: Watcher::new(session, file), used: Instant::now(), file_error: None };
-        let shared = Arc::new(tokio::sync::Mutex::new(in_use));
+        let state = InUse { watcher: Watcher::new(session, file), used: Instant::now(), file_error: None };
+        let shared = Arc::new(tokio::sync::Mutex::new(state));
         tokio::spawn(close_unused(Arc::downgrade(&shared), Arc::downgrade(&self.hosts)));
         *watching = Some(Watching { shared: Arc::clone(&shared), answers });
         Ok(shared.lock_owned().await)
@@ -105,7 +105,7 @@ fn invalid_file(failure: &Failure) -> Note {
     })
 }
 
-/// Ends with the watcher.
+/// Closes idle connections. Returns when the watcher is dropped.
 async fn close_unused(shared: Weak<tokio::sync::Mutex<InUse>>, hosts: Weak<Mutex<Option<Hosts>>>) {
     loop {
         tokio::time::sleep(IDLE_TIMEOUT / 4).await;
@@ -166,7 +166,7 @@ impl Source for SshSource {
     }
 }
 
-/// A front end that has only the operator's earlier answers.
+/// Answers prompts only with the operator's earlier answers.
 struct Answers {
     workspace: Arc<Workspace>,
     given: Mutex<BTreeMap<Purpose, Option<Secret>>>,

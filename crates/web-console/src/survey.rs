@@ -50,11 +50,11 @@ impl Calculator {
     }
 }
 
-/// Waits for its turn first, so that a request that its client has abandoned costs nothing.
+/// Acquires the permit before spawning, so that a request that is abandoned while queued costs nothing.
 pub async fn calculate<T: Send + 'static>(work: impl FnOnce() -> Result<T, ApiError> + Send + 'static) -> ApiResult<T> {
-    let turn = CALCULATIONS.acquire().await;
+    let permit = CALCULATIONS.acquire().await;
     let result = blocking(move || {
-        let _turn = turn;
+        let _permit = permit;
         work()
     });
     result.await.map(Json)
@@ -94,15 +94,15 @@ pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<
     let survey = survey(cluster, &SurveyOptions { without, ..SurveyOptions::default() });
     let survey = survey.map_err(|error| Failure::failed(error.to_string()))?;
     let loss_view = |loss: &Loss| LossView { title: words::loss(texts, loss), hosts: affected_hosts(cluster, loss) };
-    let outlook = |of: &CapabilitySurvey| CapabilityOutlook {
-        id: of.capability.id().to_owned(),
-        title: words::capability(texts, of.capability),
-        works: of.works,
-        tolerance: of.margin,
-        tolerance_settled: of.margin_settled,
-        fatal_sets: of.smallest.iter().map(|set| set.iter().map(loss_view).collect()).collect(),
-        availability: of.availability.map(|availability| availability.availability),
-        downtime_minutes_per_year: of.availability.map(|availability| availability.minutes_per_year),
+    let outlook = |result: &CapabilitySurvey| CapabilityOutlook {
+        id: result.capability.id().to_owned(),
+        title: words::capability(texts, result.capability),
+        works: result.works,
+        tolerance: result.margin,
+        tolerance_settled: result.margin_settled,
+        fatal_sets: result.smallest.iter().map(|set| set.iter().map(loss_view).collect()).collect(),
+        availability: result.availability.map(|availability| availability.availability),
+        downtime_minutes_per_year: result.availability.map(|availability| availability.minutes_per_year),
     };
     let mut by_loss: BTreeMap<&Loss, Vec<&SinglePoint>> = BTreeMap::new();
     survey.single_points.iter().for_each(|point| by_loss.entry(&point.loss).or_default().push(point));
@@ -164,8 +164,8 @@ pub fn planned_endpoint(cluster: &Cluster, endpoint: &Endpoint) -> PlannedEndpoi
     let (address, candidates) = match &endpoint.kind {
         EndpointKind::Vip(vip) => (vip.address.to_string(), vip.candidates.clone()),
         EndpointKind::External { address } | EndpointKind::Dns { name: address } => {
-            let behind = components::external_balancer::hosts(cluster, endpoint);
-            (address.clone(), behind.iter().map(|host| host.name.clone()).collect())
+            let backends = components::external_balancer::hosts(cluster, endpoint);
+            (address.clone(), backends.iter().map(|host| host.name.clone()).collect())
         }
         EndpointKind::Host { host } => {
             (cluster.host(host).map(|host| host.address.to_string()).unwrap_or_default(), vec![host.clone()])

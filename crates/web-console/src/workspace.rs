@@ -34,7 +34,7 @@ impl Workspace {
     }
 }
 
-/// What a secret was asked for. An answer is never used for another purpose.
+/// Identifies the prompt for a secret. An answer is never reused for another prompt.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Purpose {
     Question { cluster: String, key: String, text: String, repetition: usize },

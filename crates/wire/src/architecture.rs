@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// Displayed and serialized as `uname -m` prints it. The default is that of everything that earlier releases stored.
+/// Displayed and serialized as `uname -m` prints it. Data that earlier releases stored defaults to x86_64.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Architecture {
     #[default]
@@ -43,7 +43,7 @@ impl fmt::Display for Architecture {
     }
 }
 
-/// The name of an architecture that hosts cannot have.
+/// The architecture is unknown or unsupported.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expected x86_64 (amd64) or aarch64 (arm64)")]
 pub struct ParseArchitectureError;
@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_names_are_accepted() {
+    fn uname_and_debian_architecture_names_are_accepted() {
         for architecture in Architecture::ALL {
             for name in [architecture.name(), architecture.debian()] {
                 assert_eq!(name.parse(), Ok(architecture));

@@ -46,13 +46,13 @@ pub const STATUS: &str = "/var/lib/quorate/backup/status.json";
 /// The stage in which a restore on one Galera member waits for the writer to swap the tables.
 pub const AWAITS_WRITER: &str = "writer";
 
-/// The reading that names what an interrupted restore was loading. No live data has changed.
+/// Reading key: the data that an interrupted restore was loading. No live data has changed.
 pub const RESTORE_INTERRUPTED: &str = "restoreCutOff";
-/// The reading that names the schemas in which an interrupted restore has left the replaced data.
+/// Reading key: the schemas in which an interrupted restore has left the replaced data.
 pub const RESTORE_REPLACED: &str = "restoreReplaced";
-/// The reading with what is being restored into the live database.
+/// Reading key: the data that is being restored into the live database.
 pub const RESTORE_UNDER_WAY: &str = "restoreUnderWay";
-/// The reading with the note of a restore that has failed.
+/// Reading key: the note of a failed restore.
 pub const RESTORE_FAILED: &str = "restoreFailed";
 
 /// Where backups are kept.
@@ -86,7 +86,7 @@ pub struct Retention {
 pub struct Credentials {
     /// The public key that backups are encrypted to.
     pub recipient: String,
-    /// The key with which this cluster's hosts authenticate what they write, so that it cannot be forged.
+    /// The key with which this cluster's hosts authenticate their backups, so that these cannot be forged.
     pub seal: Secret,
     /// Distinguishes this cluster from others with the same name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -108,7 +108,7 @@ pub struct BackupRecord {
     /// Identifies the cluster that took it, among clusters with the same name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
-    /// The host that it was made on.
+    /// The host that took the backup.
     pub host: String,
     /// Seconds since 1970.
     pub begun_s: i64,
@@ -128,7 +128,7 @@ pub struct BackupRecord {
     /// Exempt from retention until this time, in seconds since 1970, because it holds deliberately replaced data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub held_until_s: Option<i64>,
-    /// Made by a replica that reached no primary: its data may be older than its name says.
+    /// Taken from a replica that reached no primary, so its data may be older than the time in its name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub without_primary: bool,
     /// Taken from a Galera member whose rows may differ from the majority's.
@@ -140,7 +140,7 @@ pub struct BackupRecord {
 }
 
 impl BackupRecord {
-    /// Made before a schema was replaced, so that this could be undone.
+    /// Whether it was taken before a schema was replaced, to allow a rollback.
     pub fn is_safety(&self) -> bool {
         self.held_until_s.is_some()
     }
@@ -204,7 +204,7 @@ pub struct BackupStatus {
     /// The time up to which binary logs are archived at the target.
     #[serde(default)]
     pub binlogs_s: Option<i64>,
-    /// Where recovery from the latest backup ends, if the logs at the target continue after a gap.
+    /// The time at which recovery from the latest backup ends, if the logs at the target continue after a gap.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gap_s: Option<i64>,
     /// When the latest etcd snapshot was taken or, if there is none, when snapshots were configured.
@@ -225,10 +225,10 @@ pub struct BackupStatus {
     /// Why the last attempt failed.
     #[serde(default)]
     pub trouble: Option<crate::Note>,
-    /// The attempt before the last one succeeded.
+    /// `trouble` is the first failure in a row: the previous attempt succeeded.
     #[serde(default)]
     pub first_trouble: bool,
-    /// This host's last scheduled backup, if it failed and no host has made one since.
+    /// This host's last scheduled backup, if it failed and no host has taken one since.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed: Option<FailedBackup>,
     /// The directory in which backups were last seen.
@@ -251,13 +251,13 @@ pub enum BackupHistory {
     NoneYet,
     /// This host has seen a backup.
     Seen,
-    /// That fact is also stored in etcd, where it survives this host.
+    /// Like `Seen`, and also recorded in etcd, which survives the loss of this host.
     Recorded,
     /// The cluster had backups, and the target has none.
     Lost,
 }
 
-/// A backup that was not made, or not verified.
+/// A backup that failed or could not be verified.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FailedBackup {
@@ -265,17 +265,16 @@ pub struct FailedBackup {
     pub why: crate::Note,
 }
 
-/// The recovery target.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Until {
     /// Only the backup, without binary logs.
     Backup,
-    /// Everything that the binary logs hold.
+    /// The end of the archived binary logs.
     Latest,
-    /// Before this second since 1970.
+    /// Up to this Unix time, exclusive.
     Time(i64),
-    /// With this transaction as the last.
+    /// Up to this transaction, inclusive.
     Gtid(String),
 }
 
@@ -305,7 +304,7 @@ pub enum LoadScope {
 }
 
 impl LoadScope {
-    /// Whole schemas, each with the name that it gets.
+    /// Whole schemas, each with its name in the live database.
     pub fn schemas(&self) -> Vec<(&str, &str)> {
         match self {
             Self::Schema { schema, under } => vec![(schema, under)],
@@ -410,7 +409,7 @@ pub enum BackupReply {
         own_disk: bool,
     },
     SnapshotsTaken,
-    /// `own_disk`: the directory is on the system's or the database's own disk, and lost with it.
+    /// `own_disk`: the directory is on the system or database disk, and would be lost with it.
     Listed {
         backups: Vec<ListedBackup>,
         binlogs: Vec<BinlogSpan>,
@@ -423,12 +422,12 @@ pub enum BackupReply {
     },
     Searched(SearchResult),
     RestoreChecked,
-    /// One note for each swap that was ended.
+    /// One note for each swap that was completed or rolled back.
     Settled {
         notes: Vec<Note>,
     },
     Restored(Restored),
-    /// All backups of the shared files, oldest first; or the one that was just made.
+    /// All backups of the shared files, oldest first; or the one that was just taken.
     Files {
         backups: Vec<ListedFiles>,
         own_disk: bool,
@@ -524,7 +523,7 @@ pub struct SearchResult {
     pub limited: bool,
     /// The periods that the searched logs cover, oldest first.
     pub searched: Vec<Period>,
-    /// The number of logs that are damaged, or that none of the keys opens.
+    /// The number of logs that are damaged, or that none of the keys decrypts.
     pub unreadable: usize,
     /// Why the first of them could not be read.
     pub unreadable_error: Option<crate::Note>,
@@ -564,24 +563,24 @@ pub struct ListedFiles {
     pub name: String,
     /// Seconds since 1970.
     pub begun_s: i64,
-    /// Another cluster of this name made it.
+    /// Another cluster of this name took it.
     pub of_another: bool,
-    /// `None`: it was never read back.
+    /// `None` if it was never verified.
     pub verified: Option<FilesVerified>,
 }
 
-/// What a backup of the shared files held when it was read back.
+/// The verified contents of a backup of the shared files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FilesVerified {
     /// Files, directories and links.
     pub entries: u64,
     /// Before compression.
     pub bytes: u64,
-    /// Paths that were moved or removed while it was made; [`MISSED`] names them.
+    /// Paths that were moved or removed during the backup; [`MISSED_PATHS_FILE`] lists them.
     pub missed: u64,
 }
 
-/// At the top of every backup of the shared files.
+/// A file in the root of every backup of the shared files.
 pub const MISSED: &str = ".quorate.missed";
 
 /// An etcd snapshot that is stored with the backups.
@@ -630,7 +629,7 @@ pub struct Restored {
     /// Rows whose foreign key has no parent row, after a table was replaced with an older version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dangling: Vec<Dangling>,
-    /// The backup that was made before a live schema was replaced.
+    /// The safety backup that was taken before a live schema was replaced.
     pub saved_as: Option<String>,
     /// The accounts, in SQL notation, that can access a schema that was loaded under a new name.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -5,9 +5,9 @@ use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
 
-/// The reading that names the gateways which have answered through it, with spaces between them.
+/// Reading key: the gateways that answered through the balancer, separated by spaces.
 pub const ANSWERED: &str = "answered";
-/// The reading of [`crate::ProbeKind::Doors`]: the reachable addresses, separated by spaces.
+/// Reading key of [`crate::ProbeKind::Doors`]: the reachable addresses, separated by spaces.
 pub const OPEN: &str = "open";
 /// The note of a probe that could not resolve the balancer's name.
 pub const UNRESOLVED: &str = "balancer-unresolved";
@@ -20,7 +20,7 @@ pub struct Address {
 }
 
 impl Address {
-    /// `None` for a name.
+    /// The socket address if `host` is an IP address.
     pub fn literal(&self) -> Option<SocketAddr> {
         Some(SocketAddr::new(self.host.parse().ok()?, self.port))
     }
@@ -49,7 +49,7 @@ pub enum ExpectedResponse {
     /// A connection that stays open. A balancer without backends closes it immediately.
     KeptConnection,
     SqlGreeting,
-    /// The page that names the cluster and the host. It is requested until `gateways` gateways have answered.
+    /// The page that identifies the cluster and the gateway. It is requested until `gateways` gateways have answered.
     Page {
         /// The site name that clients use. A balancer may route by it.
         site: String,

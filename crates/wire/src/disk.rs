@@ -39,7 +39,6 @@ impl Inodes {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Disk {
-    /// Where it is mounted.
     pub mount: PathBuf,
     /// Used plus free space.
     pub size: u64,
@@ -56,12 +55,10 @@ pub struct Disk {
 }
 
 impl Disk {
-    /// Whether nothing more can be written.
     pub fn full(&self) -> bool {
         self.free < MIN_FREE_BYTES
     }
 
-    /// Whether it will soon be full.
     pub fn is_nearly_full(&self) -> bool {
         self.free < LOW_SPACE_BYTES && self.free.saturating_mul(100) < self.size.saturating_mul(LOW_SPACE_PERCENT)
     }
@@ -83,7 +80,7 @@ mod tests {
         };
         assert_eq!(state(100 * GIB, 50 * GIB), (false, false, 50));
         assert_eq!(state(100 * GIB, 11 * GIB), (false, true, 89));
-        assert_eq!(state(4000 * GIB, 400 * GIB), (false, false, 90), "400 GiB last");
+        assert_eq!(state(4000 * GIB, 400 * GIB), (false, false, 90), "400 GiB is enough");
         assert_eq!(state(10 * GIB, 0), (true, true, 100));
         assert_eq!(state(0, 0), (true, false, 0));
     }

@@ -42,7 +42,7 @@ impl Keyring {
     }
 
     pub fn get(&self, name: &str) -> Option<&Secret> {
-        self.0.iter().find(|(own, _)| own == name).map(|(_, key)| key)
+        self.0.iter().find(|(key_name, _)| key_name == name).map(|(_, key)| key)
     }
 
     pub fn names(&self) -> BTreeSet<String> {

@@ -112,7 +112,7 @@ pub struct Image {
     pub of_services: BTreeSet<String>,
 }
 
-/// Earlier releases compare the architecture with Debian's name for their own.
+/// Writes Debian's architecture name, which earlier releases expect.
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn debian_name<S: Serializer>(architecture: &Architecture, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(architecture.debian())
@@ -122,11 +122,11 @@ fn debian_name<S: Serializer>(architecture: &Architecture, serializer: S) -> Res
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Condition {
-    /// As ordinary files.
+    /// Unpacked as ordinary files.
     Unpacked,
     /// Read-only, and dm-verity checks every block that is read.
     Verified,
-    /// It is not there, or dm-verity has found a block that has changed.
+    /// The image is missing, or dm-verity has found a corrupted block.
     Unusable,
     /// A damaged copy was replaced, and processes still run from it.
     Replaced,
@@ -137,7 +137,6 @@ impl Image {
         self.packages.contains_key(package)
     }
 
-    /// The version of one of its packages.
     pub fn version(&self, package: &str) -> Option<String> {
         Some(self.packages.get(package)?.version.clone())
     }
@@ -151,12 +150,12 @@ pub struct Packaged {
     /// Units by name: the package's own with their text, and Quorate's units that run its programs with `None`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub units: BTreeMap<String, Option<String>>,
-    /// What the package's scripts would do.
+    /// Replaces the package's installation scripts.
     #[serde(default)]
     pub setup: Setup,
 }
 
-/// What a package's installation creates on a host, apart from its programs.
+/// The accounts, directories, configuration and data that a package's installation creates on a host.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Setup {
@@ -186,7 +185,7 @@ pub fn file_name(architecture: Architecture) -> String {
     format!("quorate-engines-{architecture}.img")
 }
 
-/// Where a host has the image with this digest.
+/// The directory of the image with this digest on a host.
 pub fn directory(digest: &str) -> PathBuf {
     Path::new(ENGINES).join(digest.get(..16).unwrap_or(digest))
 }

@@ -28,7 +28,6 @@ pub struct Facts {
     pub kernel: String,
     #[serde(default)]
     pub architecture: crate::Architecture,
-    /// MiB.
     pub memory_mib: u64,
     /// MiB free on the filesystem of /var/lib.
     pub disk_free_mib: u64,
@@ -69,7 +68,7 @@ pub struct Facts {
     pub progress: Progress,
     #[serde(default)]
     pub maintenance: Maintenance,
-    /// Of [`crate::history::RECORDER_CONFIGURATION`], if the host has one.
+    /// The checksum of [`crate::history::RECORDER_CONFIGURATION`], if the host has one.
     #[serde(default)]
     pub recorder_checksum: Option<u64>,
     /// Local accounts and groups by name.
@@ -92,7 +91,7 @@ pub struct Interface {
 pub struct Listening {
     pub address: IpAddr,
     pub port: u16,
-    /// Empty when it could not be found out.
+    /// Empty if unknown.
     pub process: String,
     /// The unit of the process. Empty if unknown.
     #[serde(default)]
@@ -113,7 +112,7 @@ pub enum FactQuery {
     Directory(PathBuf),
     /// Which of these distribution packages are installed, in which version.
     Packages(Vec<String>),
-    /// Which version of these packages the host has, or would install.
+    /// The installed or candidate version of each of these packages.
     Offered(Vec<String>),
     /// Refreshes the package lists, and returns the output.
     PackageLists,
@@ -164,7 +163,7 @@ pub enum FactQuery {
     },
     /// The options that the database server would inherit from option files that are not the cluster's.
     InheritedOptions,
-    /// Whether a server that passes its present check would fail this one, or does not listen there.
+    /// Whether a server that passes its current check would fail this one, or does not listen on `published`.
     ServiceCheck {
         name: String,
         check: crate::service::Check,
@@ -318,7 +317,7 @@ pub struct GaleraPosition {
     pub uuid: Option<String>,
     /// Last committed transaction; `None` when only a recovery run can determine it.
     pub seqno: Option<i64>,
-    /// Galera has invalidated its data: a state transfer from another member is replacing it, or was about to.
+    /// Galera has invalidated the local data: a state transfer from another member is replacing it, or was about to.
     #[serde(default)]
     pub given_up: bool,
     /// The data directory holds a database at all.
@@ -354,7 +353,7 @@ pub struct ReplicaFacts {
     pub foreign_schemas: Vec<String>,
     /// The agent's status. `None` if the agent does not answer.
     pub agent: Option<Status>,
-    /// The log position of a stopped server, in the unit of [`Status::furthest`].
+    /// The log position of a stopped server, in the unit of [`Status::log_position`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<u64>,
 }
@@ -362,7 +361,7 @@ pub struct ReplicaFacts {
 impl ReplicaFacts {
     /// This host's log position. `None` if it is unknown.
     pub fn furthest(&self) -> Option<u64> {
-        let seen = self.agent.as_ref().filter(|agent| agent.server.up).map(Status::furthest);
-        seen.or(self.log)
+        let live_position = self.agent.as_ref().filter(|agent| agent.server.up).map(Status::furthest);
+        live_position.or(self.log)
     }
 }

@@ -1,4 +1,4 @@
-//! The faults that a drill injects on a host, and what is needed to describe, undo and later detect them.
+//! The faults that a drill injects on a host, and the data needed to describe, undo and later detect them.
 //!
 //! The host's own helper injects a fault. It first sets a systemd timer that undoes the fault, so that nothing stays
 //! broken if the operator's machine fails or becomes unreachable.
@@ -19,9 +19,9 @@ pub enum Fault {
     Kill { unit: String },
     /// SIGSTOP to the unit's processes, which stay alive but unresponsive.
     Freeze { unit: String },
-    /// The unit is stopped in an orderly way.
+    /// The unit is stopped gracefully.
     Stop { unit: String },
-    /// Nothing more can be written on the filesystem of this directory.
+    /// The filesystem of this directory is filled.
     Fill { directory: PathBuf },
     /// Packets are dropped on this host.
     Cut(Cut),
@@ -95,7 +95,7 @@ impl Impairment {
     }
 }
 
-/// Which packets are dropped.
+/// A network partition: selects the packets to drop.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Cut {

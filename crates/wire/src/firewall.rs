@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
 
-/// The reading of a firewall probe that is `no` if the rules could not be listed in time.
+/// Reading key of a firewall probe: `no` if the rules could not be listed in time.
 pub const INSPECTED: &str = "inspected";
 
 /// A firewall rule: traffic that a host must accept.
@@ -36,7 +36,7 @@ pub enum Traffic {
     Vrrp,
     /// IP-in-IP tunnels (IP protocol 4).
     IpInIp,
-    /// Forwarding for this pod network: everything from it, and connections to it from [`Opening::from`].
+    /// Forwarding for this pod network: everything from it, and connections to it from [`FirewallRule::from`].
     Pods(String),
     /// Connections from this pod network to the host itself.
     PodsToHost(String),
@@ -49,7 +49,7 @@ pub struct BlockedTraffic {
     /// The tool that manages the rules: `nftables`, `ufw`, `firewalld`, `iptables` or `Docker`.
     pub by: String,
     pub refused: Vec<FirewallRule>,
-    /// Commands that open it, to be copied.
+    /// The commands that allow this traffic, for the operator to copy.
     pub lines: Vec<String>,
     /// Whether Quorate can add persistent rules to this firewall.
     pub manageable: bool,
@@ -65,8 +65,8 @@ impl BlockedTraffic {
     pub fn plugin_traffic(&self) -> Option<String> {
         let is_for_plugin =
             |it: &&FirewallRule| it.optional && matches!(it.what, Traffic::Tcp(_) | Traffic::Udp(_) | Traffic::IpInIp);
-        let openings: Vec<_> = self.refused.iter().filter(is_for_plugin).cloned().collect();
-        (!openings.is_empty()).then(|| describe_ports(&openings))
+        let rules: Vec<_> = self.refused.iter().filter(is_for_plugin).cloned().collect();
+        (!rules.is_empty()).then(|| describe_ports(&rules))
     }
 
     /// Whether it blocks traffic between cluster hosts, and not only from clients.
@@ -76,11 +76,11 @@ impl BlockedTraffic {
 }
 
 /// The ports and protocols of firewall rules, for a message: `2379, 2380, 123/udp, VRRP, 10.244.0.0/16 (FORWARD)`.
-pub fn describe_ports(openings: &[FirewallRule]) -> String {
+pub fn describe_ports(rules: &[FirewallRule]) -> String {
     let (mut ports, mut udp) = (BTreeSet::new(), BTreeSet::<u16>::new());
     let mut others = Vec::new();
-    for opening in openings {
-        match &opening.what {
+    for rule in rules {
+        match &rule.what {
             Traffic::Tcp(more) => ports.extend(more),
             Traffic::Udp(more) => udp.extend(more),
             Traffic::Vrrp => others.push("VRRP".to_owned()),

@@ -11,7 +11,6 @@ use crate::{Envelope, Request};
 /// The largest frame either side accepts, in bytes. A plan of a hundred hosts stays below a megabyte per host.
 pub const MAX_FRAME: usize = 64 << 20;
 
-/// Why a frame cannot be encoded or decoded.
 #[derive(Debug, thiserror::Error)]
 pub enum FrameError {
     #[error("a frame of {0} bytes is larger than the limit of {MAX_FRAME}")]
@@ -26,7 +25,6 @@ pub fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, FrameError> {
     if bytes.len() > MAX_FRAME { Err(FrameError::TooLarge(bytes.len())) } else { Ok(bytes) }
 }
 
-/// The message in one frame's bytes.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, FrameError> {
     if bytes.len() > MAX_FRAME {
         return Err(FrameError::TooLarge(bytes.len()));
@@ -102,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn the_rows_of_a_dump_follow_their_request() {
+    fn dump_rows_are_sent_unencoded_after_their_request() {
         use crate::database::import::{Batch, DumpRequest};
         let batch = Box::new(Batch { values: b"('\0')".to_vec(), ..Batch::default() });
         for request in
@@ -119,8 +117,8 @@ mod tests {
     fn a_message_round_trips() {
         let message = Envelope { id: 7, body: Request::Probe { probes: vec![] } };
         let bytes = encode(&message).unwrap();
-        let back: Envelope<Request> = decode(&bytes).unwrap();
-        assert_eq!(back, message);
+        let decoded: Envelope<Request> = decode(&bytes).unwrap();
+        assert_eq!(decoded, message);
     }
 
     #[test]

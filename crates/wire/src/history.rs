@@ -55,7 +55,7 @@ pub enum Event {
     RoleHeld(String),
     /// This host's database has committed a heartbeat, for the first time or after an interruption.
     CommitsStarted,
-    /// Dated to the last committed heartbeat. Clients could write for about `after_ms` more.
+    /// The record's time is that of the last committed heartbeat. Clients could write for about `after_ms` more.
     CommitsStopped {
         reason: StopReason,
         after_ms: i64,
@@ -86,7 +86,7 @@ pub enum StopReason {
     HostDown,
 }
 
-/// What one recorder observes, from the time of the record until its next view.
+/// One recorder's observation of the cluster, valid from the time of the record until its next view.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct View {
@@ -95,7 +95,7 @@ pub struct View {
     pub up: BTreeSet<String>,
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub down: BTreeSet<String>,
-    /// The hosts that are not simply reachable.
+    /// The hosts whose state is not `Reachable`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub hosts: BTreeMap<String, HostState>,
     /// When the hosts that are `Removed` left the configuration. A recorder may notice that only after its restart.
@@ -164,7 +164,7 @@ pub enum Topic {
     Alert,
     /// A fault that a drill injects.
     Fault,
-    /// Something that the cluster repaired by itself.
+    /// An automatic repair.
     Repair,
 }
 
@@ -218,11 +218,11 @@ impl Digest {
     }
 }
 
-/// The agent's position in time, which it rewrites every second.
+/// The recorder's progress, which the agent rewrites every second.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Position {
-    /// Until when its latest view holds.
+    /// The time up to which its latest view is valid.
     pub observed_until_ms: Option<i64>,
     /// Cluster time minus this host's clock.
     pub correction_ms: i64,
@@ -236,7 +236,7 @@ pub struct Position {
 #[serde(rename_all = "camelCase")]
 pub struct Heartbeat {
     pub at_ms: i64,
-    /// For how long after it clients can write without the agent.
+    /// How long clients can still write after this heartbeat without the agent.
     pub grace_ms: i64,
 }
 
@@ -280,16 +280,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_stored_form_is_stable_and_any_damage_is_detected() {
+    fn the_record_format_is_stable_and_corruption_is_detected() {
         let record = Record { at_ms: 1234, host: "node1".into(), event: Event::RoleAcquired("writer".into()) };
         let line = record.to_line().unwrap();
         let fields = r#""atMs":1234,"host":"node1","event":{"roleAcquired":"writer"}}"#;
         assert_eq!(line, format!(r#"{{"id":"{:016x}",{fields}"#, xxh64(fields.as_bytes(), 0)));
         assert_eq!(Line::parse(&line).unwrap().at_ms, 1234);
         assert_eq!(serde_json::from_str::<Record>(&line).unwrap(), record);
-        for place in 0..line.len() {
-            assert_eq!(Line::parse(&line[..place]), None);
-            assert_eq!(Line::parse(&format!("{}é{}", &line[..place], &line[place + 1..])), None);
+        for offset in 0..line.len() {
+            assert_eq!(Line::parse(&line[..offset]), None);
+            assert_eq!(Line::parse(&format!("{}é{}", &line[..offset], &line[offset + 1..])), None);
         }
         assert_eq!(Record { host: "x".repeat(MAX_LINE), ..record }.to_line(), None);
     }

@@ -1,4 +1,4 @@
-//! The network links of a host with service networks: what its agent monitors, and what it reports.
+//! The network links of a host with service networks, and the state that its agent reports for them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -64,7 +64,7 @@ pub struct LinkState {
 }
 
 impl LinkState {
-    /// The state as far as the carrier shows it.
+    /// The state derived from the carrier alone, without probing peers.
     pub fn of_carrier(network: Option<String>, address: IpAddr, carrier: bool) -> Self {
         let failure = (!carrier).then_some(LinkFailure::NoCarrier);
         Self { network, address, carrier, reaches: BTreeSet::new(), failure, isolated: !carrier, unconfirmed: false }

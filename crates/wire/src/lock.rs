@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// How long a grant lives without renewal, in milliseconds.
 pub const LOCK_TTL_MS: u64 = 20_000;
 
-/// Who holds the lock on one host.
+/// The holder of the lock, as one host records it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LockHolder {
     pub token: u64,

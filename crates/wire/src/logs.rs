@@ -2,11 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The most entries in a page.
+/// The maximum number of entries in a page.
 pub const PAGE_ENTRIES: usize = 2000;
 /// A page ends with the entry that reaches this size.
 pub const PAGE_BYTES: usize = 1 << 20;
-/// A longer message is cut, and ends with `…`.
+/// A longer message is truncated, and ends with `…`.
 pub const MESSAGE_BYTES: usize = 16 << 10;
 /// After this time, the host returns the entries that it has read.
 pub const PAGE_SECONDS: u64 = 8;
@@ -14,7 +14,7 @@ pub const PAGE_SECONDS: u64 = 8;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LogRequest {
-    /// No units select no entries.
+    /// An empty list selects no entries.
     pub units: Vec<String>,
     /// Inclusive bounds in Unix milliseconds, by the host's clock.
     pub since_ms: Option<i64>,

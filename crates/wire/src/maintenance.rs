@@ -15,7 +15,6 @@ pub struct Maintenance {
 }
 
 impl Maintenance {
-    /// The latest of several lists.
     pub fn latest(lists: impl IntoIterator<Item = Self>) -> Self {
         lists.into_iter().max_by_key(|list| list.changed_ms).unwrap_or_default()
     }
@@ -25,7 +24,7 @@ impl Maintenance {
     }
 }
 
-/// Work that leaves a host before the host may be stopped.
+/// The workloads to drain before a host may be stopped.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Drain {

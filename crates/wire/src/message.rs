@@ -99,7 +99,7 @@ pub enum Request {
     Undo {
         id: String,
     },
-    /// List what drills have left behind on this host.
+    /// List the faults and files that drills have left on this host.
     Residue,
     /// Close the connections to this address, so that clients notice and reconnect.
     HangUp {
@@ -157,7 +157,7 @@ pub enum Request {
     Sql(crate::database::external::Statement),
     /// Reboot the host in one second.
     Reboot,
-    /// Returns when the work has left this host, which is already listed as drained or in maintenance.
+    /// Drain this host, and reply when that is done. It must already be listed as drained or in maintenance.
     Drain(Drain),
     /// On a control plane node: list, grant or revoke the permissions of user kubeconfigs.
     Access(crate::kubernetes::AccessRequest),
@@ -190,7 +190,7 @@ pub struct StepRequest {
     pub rolls_back: bool,
     /// The timeout of the whole step.
     pub timeout_ms: u64,
-    /// Where to pause, for a test that kills the helper.
+    /// The point at which to pause, for a test that kills the helper.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<Breakpoint>,
 }
@@ -251,13 +251,13 @@ pub enum Reply {
     Upload(crate::upload::UploadReply),
     /// `None`: there is no such table.
     Rows(Option<crate::database::external::Rows>),
-    /// The valid kubeconfigs; empty unless they were asked for.
+    /// The valid kubeconfigs; empty unless the request was `List`.
     Access(Vec<crate::kubernetes::AccessGrant>),
     History(HistoryReply),
     /// `None` if the agent did not answer.
     AgentMetrics(Option<String>),
     Pong,
-    /// The request was not carried out.
+    /// The request was not executed.
     Refused(Note),
 }
 

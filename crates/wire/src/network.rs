@@ -39,7 +39,7 @@ impl Impairment {
 #[serde(rename_all = "camelCase")]
 pub enum PathState {
     Clean,
-    /// The evidence is insufficient for either verdict.
+    /// There are too few samples to classify the path.
     Uncertain,
     /// The peer is down, partitioned or behind a firewall.
     Unreachable,
@@ -77,7 +77,7 @@ const PATH: &str = "network-path";
 /// The warning about an impaired peer without an agent.
 const PEER: &str = "network-peer-impaired";
 
-/// The hosts whose links a warning from `reporter` puts in doubt.
+/// The hosts whose links may be faulty according to a warning from `reporter`.
 pub fn implicated<'a>(warning: &'a Note, reporter: &'a str) -> Vec<&'a str> {
     let listed = warning.args.get("hosts").into_iter().flat_map(|hosts| hosts.split(", "));
     match warning.code.as_str() {
@@ -93,7 +93,7 @@ impl NetworkReport {
         self.impaired.get(&self.host).copied()
     }
 
-    /// This host's own impairment, or else a peer's that it does not report, or a faulty path that no impaired host explains.
+    /// The first of: this host's impairment, a peer's unreported one, or a faulty path that no impaired host explains.
     pub fn warning(&self) -> Option<Note> {
         if let Some(impairment) = self.own_impairment() {
             return Some(Note::new(IMPAIRED).with_note("fault", &impairment.note()));

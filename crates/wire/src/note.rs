@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::code;
 
-/// The argument of a note that names the key of the cluster file that it concerns.
+/// Note argument: the cluster file key that the note concerns.
 pub const FILE_KEY: &str = "file_key";
-/// The argument of a note with the command that its text advises in place of a plain `quorate apply`.
+/// Note argument: the command that the note recommends instead of a plain `quorate apply`.
 pub const INSTEAD_OF_APPLY: &str = "instead_of_apply";
 
 /// A code and its arguments. The texts are in the message catalogue under `note-<code>`.
@@ -23,7 +23,7 @@ pub struct Note {
 }
 
 impl Note {
-    /// Only the primary can do this, and that is another host now.
+    /// The error for an operation that needs the primary, which is now `leader`.
     pub fn not_primary(leader: &str) -> Self {
         Self::new("replication-not-primary-here").with("leader", leader)
     }
@@ -53,30 +53,28 @@ impl Note {
         self.code == code::CONFIG_REJECTED
     }
 
-    /// The last line of Quorate's block in this file is missing.
+    /// The error for a file in which the end marker of Quorate's block is missing.
     pub fn block_without_end(path: &std::path::Path, line: &str) -> Self {
         Self::new("block-without-end").with("path", path.display()).with("line", line)
     }
 
     /// Wraps a note about etcd, to show that it concerns Kubernetes' etcd and not the cluster's own.
-    pub fn of_kube_etcd(said: &Self) -> Self {
-        Self::new("kube-etcd").with_note("said", said)
+    pub fn of_kube_etcd(inner: &Self) -> Self {
+        Self::new("kube-etcd").with_note("said", inner)
     }
 
-    /// A note without arguments.
     pub fn new(code: &str) -> Self {
         Self { code: code.to_owned(), args: BTreeMap::new() }
     }
 
-    /// The same note with one more argument.
+    /// Adds an argument.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl ToString) -> Self {
         self.args.insert(name.to_owned(), value.to_string());
         self
     }
 
-    /// The same note with a nested note, such as its cause, as an argument. The nested note is rendered in that
-    /// position.
+    /// Adds a nested note, such as a cause, as an argument. It is rendered in that position.
     ///
     /// The inner note's code and arguments become the arguments `name.code` and `name.…`. For readers that do not
     /// support nesting, `name` holds the inner note as one line of text.
@@ -104,8 +102,8 @@ impl Note {
     /// The note that was given with [`Note::with_note`] under this name.
     pub fn inner(&self, name: &str) -> Option<Self> {
         let code = self.args.get(&format!("{name}.code"))?.clone();
-        let inside = |key: &str| Some(key.strip_prefix(name)?.strip_prefix('.')?.to_owned()).filter(|k| k != "code");
-        let args = self.args.iter().filter_map(|(key, value)| Some((inside(key)?, value.clone()))).collect();
+        let inner_key = |key: &str| Some(key.strip_prefix(name)?.strip_prefix('.')?.to_owned()).filter(|k| k != "code");
+        let args = self.args.iter().filter_map(|(key, value)| Some((inner_key(key)?, value.clone()))).collect();
         Some(Self { code, args })
     }
 }

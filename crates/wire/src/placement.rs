@@ -26,7 +26,7 @@ pub struct Source {
 pub enum Access {
     /// The credentials of a control plane node that Quorate deployed.
     Own,
-    /// The first of each list that exists.
+    /// Uses the first binary and the first kubeconfig that exist.
     Kubectl { programs: Vec<String>, kubeconfigs: Vec<String> },
 }
 
@@ -63,7 +63,7 @@ pub struct Pod {
     pub constraint: Option<Constraint>,
 }
 
-/// Why a pod does not resume on another node when its own stops. The most binding reason is first.
+/// Why a pod does not resume on another node when its own stops. The strongest constraint is first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Constraint {

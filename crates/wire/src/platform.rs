@@ -20,7 +20,7 @@ pub struct Update {
     pub platform: String,
     pub version: String,
     pub timeout_s: u64,
-    /// A [`Job`] as JSON. Filled in on the way to a host; never part of a plan.
+    /// A [`Job`] as JSON. Set only when sent to a host, never in a plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub job: Option<Secret>,
 }
@@ -61,7 +61,7 @@ pub struct Release {
     /// The identifier of its definition, such as `rancher-2`.
     pub platform: String,
     pub version: String,
-    /// Where users log in, without a trailing slash.
+    /// The login URL, without a trailing slash.
     pub url: String,
     pub chart: Chart,
     pub values: Value,
@@ -134,8 +134,8 @@ pub struct Installed {
 pub enum Check {
     /// No release is running on this host. Otherwise, the note describes its current stage.
     Idle,
-    /// The monitoring account can log in. The file has its password. The node daemon makes the attempts; this probe asks it
-    /// for a recent result.
+    /// The monitoring account can log in. The file has its password. The node daemon attempts the logins, and this
+    /// probe reads a recent result.
     Login { platform: String, url: String, password_file: std::path::PathBuf },
 }
 
@@ -147,15 +147,15 @@ pub mod login {
     pub const NOT_INSTALLED: &str = "platform-login-not-installed";
     /// The requested attempt has not ended yet.
     pub const PENDING: &str = "platform-login-pending";
-    /// The latest attempts failed, as some do while a lost node's pods still receive requests. The probe passes.
+    /// The latest attempts failed, which is expected while a lost node's pods still receive requests. The probe passes.
     pub const UNSTEADY: &str = "platform-login-unsteady";
     /// Logins work, but a pod that they need is starting on this node. The probe passes.
     pub const STARTING: &str = "platform-login-starting";
-    /// That pod has needed longer than a start takes.
+    /// A pod that logins need has been starting for too long.
     pub const UNREADY: &str = "platform-login-unready";
     /// Logins fail, but the platform may still be starting.
     pub const FAILED: &str = "platform-login-failed";
-    /// Logins have failed for longer than a start takes.
+    /// Logins have failed for longer than [`START_S`].
     pub const DOWN: &str = "platform-login-down";
     /// How long a platform may take to start once Kubernetes works.
     pub const START_S: u64 = 300;

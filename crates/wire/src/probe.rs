@@ -95,7 +95,7 @@ pub enum ProbeKind {
         notes: bool,
         ours: Box<ProbeKind>,
     },
-    /// Warns if the file does not name the interface that has this address: never a failure, for that is not known.
+    /// Warns if the file does not list the interface that has this address. Never fails, because the effect is unknown.
     Interface {
         address: IpAddr,
         named_in: PathBuf,
@@ -170,7 +170,7 @@ pub enum ProbeKind {
         interval_s: u64,
         directory: Option<PathBuf>,
     },
-    /// The host's firewall blocks none of these openings. Client ports that are open only to the cluster's hosts and
+    /// The host's firewall allows all of these rules. Client ports that are open only to the cluster's hosts and
     /// `vips` are reported as readings ([`HOSTS_ONLY`]).
     Firewall {
         openings: Vec<FirewallRule>,
@@ -187,11 +187,11 @@ pub enum ProbeKind {
     Schemas {
         names: Vec<String>,
     },
-    /// Reads what interrupted restores have left in the local MariaDB. Never fails.
+    /// Reads the leftovers of interrupted restores in the local MariaDB. Never fails.
     CutOffLoads,
-    /// Reads whether an import into the local MariaDB is unfinished: never a failure.
+    /// Reads whether an import into the local MariaDB is unfinished. Never fails.
     Import,
-    /// Reads the UTC offsets of the local MariaDB: never a failure.
+    /// Reads the UTC offsets of the local MariaDB. Never fails.
     TimeZone,
     /// `/etc/hosts` maps each of these names to its address, and to no other.
     Names {
@@ -209,7 +209,7 @@ pub enum ProbeKind {
     Has {
         address: IpAddr,
     },
-    /// IPVS has a server behind each of these.
+    /// IPVS has a real server for each of these virtual services.
     Director {
         services: Vec<SocketAddr>,
     },
@@ -217,7 +217,7 @@ pub enum ProbeKind {
     Expiry {
         certificate: PathBuf,
     },
-    /// The same for the first to expire of all certificates below these directories that have their key next to them.
+    /// Like [`Self::Expiry`], for the first to expire of the certificates with a key below these directories.
     Certificates {
         directories: Vec<PathBuf>,
     },
@@ -231,8 +231,8 @@ pub enum ProbeKind {
     Fence,
     /// The brick is being served. Reports the bricks that lack its writes ([`BEHIND`]).
     Brick,
-    /// A write through the mount of the shared storage has just been acknowledged. It names the bricks that it is not connected
-    /// to ([`BEHIND`]).
+    /// A write through the mount of the shared storage has just been acknowledged. Reports the disconnected bricks
+    /// ([`BEHIND`]).
     Mount,
     /// The host's own NTP server is synchronised, and the host's clock agrees with most of the servers that answer,
     /// including `sources`.
@@ -253,12 +253,12 @@ pub enum ProbeKind {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         input: Option<PathBuf>,
     },
-    /// According to its agent, this host yields none of these choices because it is unreachable.
+    /// According to its agent, this host does not yield any of these elections for being unreachable.
     Reached {
         agent: SocketAddr,
         choices: Vec<String>,
-        /// By choice, the ports of an externally installed server on this host. If one does not answer, that server is
-        /// the cause, not the network.
+        /// By election, the ports of an externally installed server on this host. If one does not answer, that server
+        /// is the cause, not the network.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         theirs: BTreeMap<String, Vec<SocketAddr>>,
     },
@@ -292,7 +292,7 @@ pub const COPYING: &str = "replication-copying";
 /// The note of a brick that is healing, with its progress. A run waits as long as the progress changes.
 pub const HEALING: &str = "brick-behind";
 
-/// The reading with a host's roles, separated by spaces: choices, or components that have a leader.
+/// The reading with a host's roles, separated by spaces: elections that it won, or components that have a leader.
 pub const LEADS: &str = "leads";
 
 /// The reading of a port at which another installer's server has never listened.
@@ -311,7 +311,7 @@ pub const HOSTS_ONLY: &str = "hostsOnly:";
 /// The reading of a member that cannot detect whether its data is current. Its peers report that with [`BEHIND`].
 pub const COPY: &str = "copy";
 
-/// The reading that names the hosts whose [`COPY`] misses writes, with spaces between them.
+/// The reading with the hosts whose [`COPY`] misses writes, separated by spaces.
 pub const BEHIND: &str = "behind";
 
 /// The reading of a member that blocks all others. Capabilities that depend on it are down, however many members are
@@ -336,7 +336,6 @@ pub const CLOCK_AHEAD: &str = "clockAhead";
 /// A reading of a probe that had nothing to check. `status` omits the check instead of showing it as passed.
 pub const NOT_APPLICABLE: &str = "notApplicable";
 
-/// The result of a probe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProbeReport {
     pub component: String,

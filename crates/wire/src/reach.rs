@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::maintenance::Maintenance;
 use crate::note::Note;
 
-/// Prefixed to an election, the name of the verdict on whether this host is the established holder of its address.
+/// Prefix for an election's name. The resulting verdict reports whether this host already holds its address.
 pub const INCUMBENT: &str = "incumbent-";
 /// Reading of a failed endpoint probe: the TCP connection was established, so no firewall blocks the port.
 pub const CONNECTED: &str = "connected";
@@ -84,20 +84,20 @@ pub enum Degradation {
     Stalling(String),
 }
 
-/// The note of a host that yields an election to `other`: it is in maintenance, has a handicap, or is unreachable.
-pub fn yield_note(choice: &str, other: &str, maintenance: bool, handicap: Option<&Degradation>) -> Note {
-    let note = match (maintenance, handicap) {
+/// The note of a host that yields an election to `other`: it is in maintenance, is degraded, or is unreachable.
+pub fn yield_note(election: &str, other: &str, maintenance: bool, degradation: Option<&Degradation>) -> Note {
+    let note = match (maintenance, degradation) {
         (true, _) => Note::new("maintenance-yields"),
         (false, Some(Degradation::ImpairedNetwork)) => Note::new("network-yields"),
         (false, Some(Degradation::Stalling(unit))) => Note::new("stalling-yields").with("unit", unit),
         (false, None) => Note::new("reach-yields"),
     };
-    note.with("choice", choice).with("host", other)
+    note.with("choice", election).with("host", other)
 }
 
 /// The note of a host that stays out of an election because the address is no longer assigned to it.
-pub fn outdated(choice: &str, generation: u64) -> Note {
-    Note::new("reach-outdated").with("choice", choice).with("generation", generation)
+pub fn outdated(election: &str, generation: u64) -> Note {
+    Note::new("reach-outdated").with("choice", election).with("generation", generation)
 }
 
 #[cfg(test)]
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_report_round_trips_and_tolerates_other_fields() {
+    fn a_report_round_trips_and_tolerates_missing_and_unknown_fields() {
         let tried = [("10.0.0.1:80", true), ("[fd00::1]:3306", false)].map(|(a, ok)| (a.parse().unwrap(), ok));
         let report =
             ReachReport { host: "a".into(), tried: tried.into(), fit: ["x".into()].into(), ..ReachReport::default() };

@@ -96,7 +96,7 @@ pub enum Resource {
         pieces: Vec<crate::service::SecretPiece>,
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         touches: Vec<UnitTrigger>,
-        /// Filled in on the way to a host; never part of a plan.
+        /// Set only when sent to a host, never in a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         value: Option<Secret>,
     },
@@ -105,7 +105,7 @@ pub enum Resource {
     /// The secrets of a backup host, as JSON ([`crate::backup::Credentials`]). Readable only by root.
     BackupCredentials {
         path: PathBuf,
-        /// Filled in on the way to a host; never part of a plan.
+        /// Set only when sent to a host, never in a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         credentials: Option<crate::backup::Credentials>,
     },
@@ -178,7 +178,7 @@ pub enum Resource {
     GaleraLead {
         /// This host.
         member: String,
-        /// Other members may have writes that this one lacks. It starts a new history, so that they take a full copy.
+        /// Other members may have writes that this one lacks. It starts a new history, so that they need an SST.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         anew: bool,
     },
@@ -254,10 +254,10 @@ pub enum Resource {
         /// The command that reverts it. Empty if the state is removed with the engine.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         unsets: Vec<String>,
-        /// The name among the cluster's secrets of what `sets` reads from its standard input.
+        /// The name of the cluster secret that `sets` reads from its standard input.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         secret: Option<String>,
-        /// Filled in on the way to a host; never part of a plan.
+        /// Set only when sent to a host, never in a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         value: Option<Secret>,
     },
@@ -300,7 +300,7 @@ pub struct Certificate {
     /// Used instead of `touches` when a root is no longer trusted, if that needs more than a new certificate does.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub distrust: Vec<UnitTrigger>,
-    /// The [Kubernetes CA](crate::kubernetes::AUTHORITIES) that is its issuer and root, if any.
+    /// The [Kubernetes CA](crate::kubernetes::CA_STEMS) that is its issuer and root, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authority: Option<String>,
 }
@@ -358,7 +358,7 @@ pub enum EtcdChange {
     RenameHost { former: String, prefixes: Vec<String>, fields: Vec<(String, String)> },
 }
 
-/// A certificate on its way to a host.
+/// A newly issued certificate and its key.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct IssuedCertificate {
     /// Leaf first, then the intermediate, PEM.
@@ -375,7 +375,7 @@ impl Resource {
         Self::Package { name: name.to_owned(), image: None, newest: false, touches: vec![] }
     }
 
-    /// What identifies the resource on its host, such as `file:/etc/hosts`.
+    /// The resource's identifier on its host, such as `file:/etc/hosts`.
     pub fn key(&self) -> String {
         match self {
             Self::Package { name, .. } => format!("package:{name}"),
@@ -443,7 +443,6 @@ impl Resource {
         }
     }
 
-    /// Whether it asks for a file to be absent.
     pub fn removes_file(&self) -> bool {
         matches!(self, Self::Upload(Upload { entry: Entry::Removed, .. }))
     }
@@ -475,11 +474,11 @@ impl Resource {
     /// The reloads and restarts that these specific changes require.
     pub fn triggered_by(&self, changes: &[Change]) -> &[UnitTrigger] {
         let is_leaf_change = |change: &Change| change.aspect == "certificate";
-        let former_root = |change: &Change| change.aspect == FORMER_ROOT;
+        let removes_root = |change: &Change| change.aspect == FORMER_ROOT;
         let later = match self {
             Self::File { later, .. } => later,
             Self::Certificate(Certificate { distrust, .. })
-                if !distrust.is_empty() && changes.iter().any(former_root) =>
+                if !distrust.is_empty() && changes.iter().any(removes_root) =>
             {
                 return distrust;
             }
@@ -491,8 +490,8 @@ impl Resource {
             _ => return self.triggers(),
         };
         let live_lines = |text: &str| {
-            let counts = |line: &&str| !later.iter().any(|beginning| line.starts_with(beginning.as_str()));
-            text.lines().filter(counts).map(str::to_owned).collect::<Vec<_>>()
+            let is_live = |line: &&str| !later.iter().any(|prefix| line.starts_with(prefix.as_str()));
+            text.lines().filter(is_live).map(str::to_owned).collect::<Vec<_>>()
         };
         let is_deferred =
             |change: &Change| change.aspect == "content" && live_lines(&change.before) == live_lines(&change.after);
@@ -590,7 +589,7 @@ impl Resource {
 /// The difference between a resource's actual and desired state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Comparison {
-    /// [`Resource::key`].
+    /// See [`Resource::key`].
     pub key: String,
     pub difference: Difference,
     /// Whether Quorate had already applied this desired state, and it has since been changed outside Quorate.
@@ -616,7 +615,7 @@ impl Difference {
     }
 }
 
-/// One aspect that differs. Contents of secret files are never carried.
+/// One aspect that differs. It never includes the contents of secret files.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Change {
     /// Such as `content`, `mode`, `enabled`, `restartOwed`.

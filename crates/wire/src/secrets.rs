@@ -13,7 +13,7 @@ use crate::storage::{Growth, NewBrick};
 use crate::upload::Upload;
 
 impl Resource {
-    /// Whether it contains a secret, as it does on the way to a host.
+    /// Whether its secret is filled in, as it is when sent to a host.
     pub fn carries_secret(&self) -> bool {
         match self {
             Self::SecretFile {
@@ -119,7 +119,6 @@ impl Resource {
 }
 
 impl Probe {
-    /// Whether the probe contains a secret.
     pub fn carries_secret(&self) -> bool {
         match &self.kind {
             ProbeKind::External { server, password_file: _ } => server.carries_secret(),

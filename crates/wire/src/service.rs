@@ -61,7 +61,7 @@ pub struct Spec {
     /// The name of its Docker container, if any. Such a container does not stop with the unit's processes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub docker: Option<String>,
-    /// It is a singleton, and runs only while its [lease controller](crate::singleton::keeper) holds the lease.
+    /// It is a [singleton](crate::singleton), and runs only while its lease controller holds the lease.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub once: bool,
 }
@@ -69,7 +69,7 @@ pub struct Spec {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Check {
-    /// A status below 400. `host`: the name that clients ask for.
+    /// A status below 400. `host` is the `Host` header.
     Http {
         address: SocketAddr,
         path: String,
@@ -82,7 +82,7 @@ pub enum Check {
     Command(Vec<String>),
     /// The unit is active.
     Runs,
-    /// An exchange over TLS or HTTP/2, as the gateways have it with the server.
+    /// An exchange over TLS or HTTP/2, like that between the gateways and the server.
     Session {
         address: SocketAddr,
         tls: Option<Tls>,
@@ -113,13 +113,13 @@ pub struct Tls {
     pub trust: Trust,
 }
 
-/// Which certificates are accepted.
+/// The trusted CAs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Trust {
-    /// Those of the CAs in the host's bundle.
+    /// The host's CA bundle.
     System,
-    /// Those of these CAs, in PEM.
+    /// These CAs, in PEM.
     Ca(String),
     Any,
 }

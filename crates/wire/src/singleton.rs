@@ -41,7 +41,7 @@ pub fn leader_role(service: &str) -> String {
     format!("service-{service}")
 }
 
-/// Hosts whose bricks keep the same files, and how many of them must take a write.
+/// Hosts whose bricks keep the same files, and how many of them must accept a write.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicaSet {
     pub bricks: Vec<String>,
@@ -52,7 +52,7 @@ pub struct ReplicaSet {
 pub mod export {
     /// On the loopback address. nfs-ganesha requests its volume file only there.
     pub const VOLFILE_PORT: u16 = 24007;
-    /// At the top of the volume: the files, and which clients have locks on them.
+    /// In the root of the volume: the exported files, and the record of the clients' locks.
     pub const FILES: &str = "nfs";
     pub const STATE: &str = ".quorate-nfs.state";
     pub const PID: &str = "/run/quorate-services/ganesha.pid";

@@ -1,11 +1,11 @@
 //! Quotes names and text for MariaDB and MySQL. Every statement that contains user text is built with these functions.
 
-/// An identifier.
+/// Quotes an identifier.
 pub fn quote(name: &str) -> String {
     format!("`{}`", name.replace('`', "``"))
 }
 
-/// An identifier with its schema.
+/// Quotes an identifier with its schema.
 pub fn qualified(schema: &str, name: &str) -> String {
     format!("{}.{}", quote(schema), quote(name))
 }
@@ -30,7 +30,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn text_cannot_end_its_quotes() {
+    fn quoting_escapes_backticks_quotes_and_backslashes() {
         assert_eq!(qualified("a`b", "c.d"), "`a``b`.`c.d`");
         assert_eq!(literal("o'x"), "'o''x'");
         assert_eq!(literal(r"o'x\"), "_utf8mb4 x'6f27785c'");

@@ -19,7 +19,7 @@ pub struct ClusterState {
     /// The previous generation's text. Hosts may still run it until this generation is applied on all of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous: Option<String>,
-    /// Who committed this generation. Earlier releases did not record it.
+    /// The operator who committed this generation. Earlier releases did not record it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub author: Option<Author>,
     pub secrets: ClusterSecrets,
@@ -102,7 +102,7 @@ pub struct ClusterSecrets {
     /// Set once a host has been removed from a cluster whose servers are trusted by external clients.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outside: Option<Outside>,
-    /// The [Kubernetes CAs](crate::kubernetes::AUTHORITIES) that the next CA rotation must include.
+    /// The [Kubernetes CAs](crate::kubernetes::CA_STEMS) that the next CA rotation must include.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub exposed: BTreeSet<String>,
     /// Account name → password.
@@ -127,8 +127,8 @@ impl ClusterSecrets {
             exposed: _,
         } = self;
         let mut values = vec![intermediate_key];
-        let of_outside = outside.iter().flat_map(|outside| outside.next.iter().chain([&outside.intermediate]));
-        values.extend(next_authority.iter().chain(of_outside).map(|authority| &authority.key));
+        let external_cas = outside.iter().flat_map(|outside| outside.next.iter().chain([&outside.intermediate]));
+        values.extend(next_authority.iter().chain(external_cas).map(|authority| &authority.key));
         values.extend(passwords.values());
         if let Some(BackupSecrets { identity, access_key, secret_key, cluster: _, inherited: _ }) = backup {
             values.extend(access_key.iter().chain(secret_key).chain([identity]));
@@ -170,7 +170,7 @@ pub enum Retirement {
     NotPlanned,
     /// In the CA rotation that is in progress, or else in the next one.
     Due,
-    /// In the rotation after the one in progress, which had begun to keep these CAs when a host with their keys was lost.
+    /// In the next rotation: a host with their keys was lost after the current rotation had decided to keep them.
     Deferred,
 }
 
@@ -233,7 +233,7 @@ pub struct HostRecord {
     pub image: Option<crate::engines::Condition>,
 }
 
-/// A host's own record of what has been applied on it.
+/// A host's own record of its applied generation and its unfinished run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Progress {
@@ -290,7 +290,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_retirement_of_the_external_ca_keeps_its_stored_flags() {
+    fn external_ca_retirement_round_trips_through_the_stored_flags() {
         let stored = |flags: &str| {
             format!(r#"{{"root":"r","intermediate":{{"certificate":"c","key":"k"}},"accepted":"r"{flags}}}"#)
         };

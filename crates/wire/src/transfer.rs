@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use crate::Note;
 
-/// Every note that reports progress begins with this.
+/// The code of every progress note begins with this.
 pub const PROGRESS_PREFIX: &str = "progress-";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// A Galera member receives a full copy.
+    /// A Galera member receives a full state transfer.
     Sst,
     /// A Galera member applies the write sets that it has missed. Counted in seqnos, whereas all others count bytes.
     Ist,
@@ -115,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_estimate_is_shown_only_while_it_holds() {
+    fn the_estimated_total_is_hidden_once_it_is_exceeded() {
         for (kind, done, total, expected) in [
             (Kind::Sst, 1 << 20, Some(4 << 20), "amount-bytes-of percent=25 size=1.0 MiB total=4.0 MiB"),
             (Kind::Sst, 5 << 20, Some(4 << 20), "amount-bytes size=5.0 MiB"),

@@ -34,8 +34,8 @@ pub enum Entry {
         group: String,
         mode: u32,
     },
-    /// A file that has left its source. The path returns to its state before Quorate. That precedes the restart, so
-    /// that the new version cannot load the file.
+    /// A file that was deleted from its source. The path reverts to its state before Quorate. That precedes the
+    /// restart, so that the new version cannot load the file.
     Removed,
     /// The list of a service's copies on this host. Plans show no diff of it, because it repeats the other changes.
     Index(String),

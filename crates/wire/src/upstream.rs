@@ -62,7 +62,7 @@ impl Project {
         format!("{RELEASES}/{}", self.name())
     }
 
-    /// The inverse of [`Self::directory`]. Only the last component of the path counts.
+    /// The inverse of [`Self::directory`]. It reads only the last component of the path.
     pub fn version_of(self, directory: &Path) -> Option<String> {
         Some(directory.file_name()?.to_str()?.strip_prefix(self.name())?.strip_prefix('-')?.to_owned())
     }
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_names_its_version() {
+    fn the_version_is_parsed_from_a_release_directory() {
         for project in Project::ALL {
             assert_eq!(project.version_of(Path::new(&project.directory("1.2.3"))).as_deref(), Some("1.2.3"));
             assert_eq!(project.version_of(Path::new(&project.link())), None);

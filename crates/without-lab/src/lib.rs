@@ -1,4 +1,4 @@
-//! Tools and privileges that some tests need. A contributor's machine may lack them; CI may not.
+//! Tools and privileges that some tests need. They are optional on a contributor's machine, and required in CI.
 
 const TOOLS: &str = include_str!("../tools.txt");
 
@@ -22,7 +22,7 @@ pub fn is_privileged() -> bool {
     let read = |name: &str| std::fs::read_to_string(format!("/proc/self/{name}")).unwrap_or_default();
     let effective =
         read("status").lines().find_map(|line| u64::from_str_radix(line.strip_prefix("CapEff:")?.trim(), 16).ok());
-    // The capability counts only in the initial user namespace, which maps every user ID.
+    // The capability is effective only in the initial user namespace, which maps every user ID.
     let privileged = effective.is_some_and(|set| set & CAP_SYS_ADMIN != 0) && read("uid_map").contains("4294967295");
     assert!(privileged || std::env::var_os("CI").is_none(), "CI must run the tests as root, with CAP_SYS_ADMIN");
     privileged

@@ -25,8 +25,8 @@ const LAYERS: &[&[&str]] = &[
 
 /// Every other crate of the workspace runs on the operator's machine.
 fn is_linux_only(name: &str) -> bool {
-    let of_workspace = name.starts_with("host-") || ["agent", "host", "lab"].contains(&name);
-    of_workspace || ["listenfd", "procfs", "sd-notify"].contains(&name)
+    let is_linux_crate = name.starts_with("host-") || ["agent", "host", "lab"].contains(&name);
+    is_linux_crate || ["listenfd", "procfs", "sd-notify"].contains(&name)
 }
 
 /// The dependencies of each crate, without those of its tests.

@@ -35,7 +35,7 @@ pub const LEASE: Duration = Duration::from_millis(2500);
 /// second old when its agent hangs, and HAProxy then needs up to 2.7 s to stop routing to it. With a shorter timeout,
 /// two hosts would receive writes.
 pub const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(4);
-/// How long balancers need, at most, to notice that a host is not the writer any more.
+/// The maximum time that load balancers need to notice that a host is no longer the writer.
 pub const BALANCER_DELAY: Duration = HEARTBEAT_TIMEOUT.saturating_sub(LEASE);
 /// The heartbeat age at which the writer requests grants, and the other members verify that they are caught up.
 pub const LATE_HEARTBEAT_AGE: Duration = Duration::from_millis(1200);
@@ -48,7 +48,7 @@ pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 const CLAIM_STAGGER: Duration = Duration::from_millis(400);
 /// The additional claim delay of a state transfer donor.
 const DONOR_CLAIM_DELAY: Duration = Duration::from_secs(1);
-/// The additional claim delay of a member whose rows may differ. It claims after all others, including donors.
+/// The additional claim delay of a member whose data may have diverged. It claims after all others, including donors.
 const DOUBTFUL_CLAIM_DELAY: Duration = Duration::from_secs(5);
 /// Prevents a busy loop when writes are refused.
 const MIN_WRITE_INTERVAL: Duration = Duration::from_millis(200);
@@ -71,10 +71,9 @@ pub enum Fitness {
     Synced,
     /// Like `Synced`, but donating a state transfer.
     Donor,
-    /// Like `Synced`, but its rows may differ from the majority's. It becomes the writer only if no other member
-    /// claims.
+    /// Like `Synced`, but its data may have diverged. It becomes the writer only if no other member claims.
     Doubtful,
-    /// Anything else: never the writer.
+    /// Never becomes the writer.
     Unfit,
 }
 
@@ -101,7 +100,7 @@ pub struct MemberState {
     pub backlog: bool,
     /// This member is making progress with sending one large write set.
     pub sending: bool,
-    /// The last grant received: the writer's from all others, or another member's from the writer.
+    /// The last grant received. The writer gets it from all other members, and they get it from the writer.
     pub granted: Option<Grant>,
     /// This host must yield the writer role to another host that can take it.
     pub must_yield: bool,
@@ -115,21 +114,21 @@ pub struct Grant {
     pub until: Duration,
 }
 
-/// A write that should be tried.
+/// A write to the election row that the caller must attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     /// Become the writer, unless another claim or a heartbeat has changed the row from this epoch and beat.
     Claim { seen: u64, beat: u64 },
     /// Send a heartbeat to remain the writer of this epoch.
     Beat { epoch: u64 },
-    /// Stop being the writer of this epoch, so that the next one need not wait.
+    /// Stop being the writer of this epoch, so that the next writer need not wait.
     Resign { epoch: u64 },
 }
 
-/// How a write ended.
+/// The result of an [`Action`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// Acknowledged by the group.
+    /// Acknowledged by the cluster.
     Done,
     /// Another write won, or the cluster accepts no writes.
     Refused,
@@ -141,7 +140,7 @@ pub enum Outcome {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reason {
     Writer,
-    /// The member has no quorum, or not all data yet.
+    /// The member has no quorum, or is not synced yet.
     Unfit,
     /// The election row could not be read.
     NoRow,
@@ -175,7 +174,6 @@ impl Decision {
         Self { reason, until: None, action: None, grant: None, request_grants: None, check_catch_up: false }
     }
 
-    /// Whether this host is the writer.
     pub fn is_writer(&self) -> bool {
         self.reason == Reason::Writer
     }
@@ -213,7 +211,7 @@ struct WriterLease {
     until: Duration,
 }
 
-/// The last observed row. The heartbeat timeout counts from `since`, and the claim delay from `vacant`.
+/// The last observed row. The heartbeat timeout counts from `since`, and the claim delay from `vacant_since`.
 #[derive(Clone, Debug)]
 struct ObservedRow {
     row: Row,
@@ -259,17 +257,20 @@ impl Election {
         };
         self.last_round = Some(member.now);
         self.observe_row(row, member.now, had_gap);
-        let ours = row.host == self.me;
+        let is_own_row = row.host == self.me;
         if member.must_yield {
-            return self.yield_role(row, ours, member.now);
+            return self.yield_role(row, is_own_row, member.now);
         }
         self.yielding_since = None;
-        if ours && member.paused && !member.backlog {
+        if is_own_row && member.paused && !member.backlog {
             self.extend_during_pause(row.epoch, member.now);
         }
-        let until = if ours { self.confirmed_until(row, member) } else { None };
-        let (reason, desired) =
-            if ours { self.decide_as_writer(row, until, member.now) } else { self.decide_as_standby(row, member) };
+        let until = if is_own_row { self.confirmed_until(row, member) } else { None };
+        let (reason, desired) = if is_own_row {
+            self.decide_as_writer(row, until, member.now)
+        } else {
+            self.decide_as_standby(row, member)
+        };
         let action = self.begin_write(desired, member.now);
         if let (Some(Action::Claim { .. }), Some(observed)) = (action, &mut self.observed) {
             observed.unclaimed = false;
@@ -278,31 +279,31 @@ impl Election {
         if check_catch_up {
             self.catch_up_started = Some(member.now);
         }
-        let late = |lease: &WriterLease| ours && member.now.saturating_sub(lease.sent) >= LATE_HEARTBEAT_AGE;
-        let request_grants = self.lease.filter(late).map(|lease| lease.epoch);
-        let own = || Grant {
+        let is_late = |lease: &WriterLease| is_own_row && member.now.saturating_sub(lease.sent) >= LATE_HEARTBEAT_AGE;
+        let request_grants = self.lease.filter(is_late).map(|lease| lease.epoch);
+        let self_grant = || Grant {
             host: self.me.clone(),
             epoch: row.epoch,
             until: member.now + BALANCER_DELAY + HEARTBEAT_INTERVAL,
         };
-        let grant = (until.is_some() && member.sending).then(own).or_else(|| self.grant(&reason, member.now));
+        let grant = (until.is_some() && member.sending).then(self_grant).or_else(|| self.grant(&reason, member.now));
         Decision { grant, reason, until, action, request_grants, check_catch_up }
     }
 
     /// Returns the desired write if it may start now, and marks it as in progress.
     fn begin_write(&mut self, desired: Option<Action>, now: Duration) -> Option<Action> {
-        let spaced = self.last_write.is_none_or(|last| now.saturating_sub(last) >= MIN_WRITE_INTERVAL);
-        let action = desired.filter(|_| spaced && self.pending.is_none())?;
+        let interval_elapsed = self.last_write.is_none_or(|last| now.saturating_sub(last) >= MIN_WRITE_INTERVAL);
+        let action = desired.filter(|_| interval_elapsed && self.pending.is_none())?;
         self.pending = Some((action, now));
         self.last_write = Some(now);
         Some(action)
     }
 
     /// Fails the health check first, and resigns once the load balancers have stopped routing to this host.
-    fn yield_role(&mut self, row: &Row, ours: bool, now: Duration) -> Decision {
+    fn yield_role(&mut self, row: &Row, is_own_row: bool, now: Duration) -> Decision {
         self.lease = None;
         let since = *self.yielding_since.get_or_insert(now);
-        let due = ours && now.saturating_sub(since) >= BALANCER_DELAY;
+        let due = is_own_row && now.saturating_sub(since) >= BALANCER_DELAY;
         let action = self.begin_write(due.then_some(Action::Resign { epoch: row.epoch }), now);
         Decision { action, ..Decision::not_writer(Reason::Yielding) }
     }
@@ -352,8 +353,8 @@ impl Election {
         }
     }
 
-    /// Keeps the observed row, whose timeout restarts anyway. Otherwise this member could grant nothing until the next
-    /// heartbeat.
+    /// Drops the lease and all timers, but keeps the observed row, whose timeout restarts anyway. Otherwise this member
+    /// could grant nothing until the next heartbeat.
     fn forget(&mut self) {
         self.pause = None;
         self.lease = None;
@@ -372,8 +373,9 @@ impl Election {
             }
             _ => {
                 let unclaimed = self.observed.is_some();
-                let same = |w: &&ObservedRow| w.was_stalled && (&w.row.host, w.row.epoch) == (&row.host, row.epoch);
-                let since = self.observed.as_ref().filter(same).map_or(now, |w| w.since.max(now));
+                let stalled_in_same_epoch =
+                    |w: &&ObservedRow| w.was_stalled && (&w.row.host, w.row.epoch) == (&row.host, row.epoch);
+                let since = self.observed.as_ref().filter(stalled_in_same_epoch).map_or(now, |w| w.since.max(now));
                 self.observed =
                     Some(ObservedRow { row: row.clone(), since, was_stalled: false, vacant: None, unclaimed });
             }
@@ -385,7 +387,7 @@ impl Election {
     /// then starts with the next acknowledged write of that epoch. The same applies after the lease has expired,
     /// because the members that grant now may not know of a newer claim.
     fn confirmed_until(&mut self, row: &Row, member: &MemberState) -> Option<Duration> {
-        let lease = self.lease.as_mut().filter(|h| h.epoch == row.epoch && member.now < h.until)?;
+        let lease = self.lease.as_mut().filter(|held| held.epoch == row.epoch && member.now < held.until)?;
         if let Some(granted) = member.granted.as_ref().filter(|g| g.host == self.me && g.epoch == row.epoch) {
             lease.until = lease.until.max(granted.until);
         }
@@ -413,44 +415,43 @@ impl Election {
                 observed.since = observed.since.max(member.now + LATE_HEARTBEAT_AGE + stall);
                 observed.was_stalled = true;
             }
-            let silent = member.now.saturating_sub(observed.since);
+            let heartbeat_age = member.now.saturating_sub(observed.since);
             let caught_up_age = self.caught_up_at.map(|at| member.now.saturating_sub(at));
-            if silent >= LATE_HEARTBEAT_AGE && caught_up_age.is_none_or(|ago| ago >= CATCH_UP_VALIDITY / 2) {
+            if heartbeat_age >= LATE_HEARTBEAT_AGE && caught_up_age.is_none_or(|ago| ago >= CATCH_UP_VALIDITY / 2) {
                 self.unverified_since.get_or_insert(member.now);
             }
-            if silent < HEARTBEAT_TIMEOUT || caught_up_age.is_none_or(|ago| ago >= CATCH_UP_VALIDITY) {
+            if heartbeat_age < HEARTBEAT_TIMEOUT || caught_up_age.is_none_or(|ago| ago >= CATCH_UP_VALIDITY) {
                 observed.vacant = None;
                 return (Reason::Other(row.host.clone()), None);
             }
         }
-        let vacant = *observed.vacant.get_or_insert(member.now);
-        // The candidates that claim before this host: earlier in the order, in the view, and not the writer to be
-        // replaced.
-        let before = self
+        let vacant_since = *observed.vacant.get_or_insert(member.now);
+        // Count the candidates that precede this host in the order and are in the view, except the old writer.
+        let earlier_candidates = self
             .order
             .iter()
             .take_while(|h| **h != self.me)
             .filter(|h| **h != row.host && member.view.hosts.contains(h))
             .count();
-        let mut wait = CLAIM_STAGGER * u32::try_from(before).unwrap_or(u32::MAX);
+        let mut wait = CLAIM_STAGGER * u32::try_from(earlier_candidates).unwrap_or(u32::MAX);
         wait += match member.fitness {
             Fitness::Donor => DONOR_CLAIM_DELAY,
             Fitness::Doubtful => DOUBTFUL_CLAIM_DELAY,
             Fitness::Synced | Fitness::Unfit => Duration::ZERO,
         };
-        let due = member.now.saturating_sub(vacant) >= wait;
+        let due = member.now.saturating_sub(vacant_since) >= wait;
         (Reason::Vacant, due.then_some(Action::Claim { seen: row.epoch, beat: row.beat }))
     }
 }
 
-/// Whether the row's host is certainly not in the group. The view is trusted only if it contains this host and no
+/// Whether the row's host has certainly left the cluster. The view is trusted only if it contains this host and no
 /// unknown members.
 fn has_left_view(row: &Row, view: &View, me: &str, order: &[String]) -> bool {
     if row.host.is_empty() || !order.contains(&row.host) {
         return true;
     }
-    let sound = view.unknown_members == 0 && view.hosts.iter().any(|h| h == me);
-    sound && !view.hosts.contains(&row.host)
+    let is_trusted = view.unknown_members == 0 && view.hosts.iter().any(|h| h == me);
+    is_trusted && !view.hosts.contains(&row.host)
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Copies the events that this host's notifier has added to its ledger, which keeps only the latest hundred.
+//! Copies alert events into the history from the notifier's ledger, which keeps only the latest hundred.
 
 use std::collections::BTreeSet;
 use std::time::SystemTime;
@@ -20,7 +20,7 @@ struct Notification {
     seen_from: String,
     at_s: i64,
     alerts: BTreeSet<String>,
-    /// The subject, and then the findings, the likely cause first.
+    /// The subject, followed by the findings. The first finding is the likely cause.
     notes: Vec<Note>,
 }
 
@@ -45,7 +45,7 @@ impl Alerts {
 
     fn take_new(&mut self, ledger: Ledger, host: &str, correction_ms: i64) -> Vec<(i64, Event)> {
         let (last_s, last_number) = self.last;
-        // Either alone can go back: the number with a lost ledger, the time with a corrected clock.
+        // Neither is monotonic: a lost ledger resets the number, and a clock correction can reduce the time.
         let is_new =
             |event: &Notification| event.seen_from == host && (event.at_s > last_s || event.number > last_number);
         let mut events = Vec::new();

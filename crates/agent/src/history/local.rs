@@ -1,4 +1,4 @@
-//! What the agent knows about its own host.
+//! Collects this host's snapshot and boot ID for the history.
 
 use std::fs;
 
@@ -8,9 +8,9 @@ use wire::reading;
 use crate::board::{Board, DATABASE};
 use crate::metrics::STALE_MS;
 
-/// A restarted agent needs this long to find its roles again.
+/// The time that a restarted agent needs to detect its roles.
 const WARM_UP_MS: i64 = 3000;
-/// For one round of probes.
+/// Enough for one probe round.
 const SHORT_WARM_UP_MS: i64 = 500;
 
 /// During the warm-up, recorders use the previous agent's last snapshot. If commits have resumed since, that snapshot
@@ -19,17 +19,17 @@ pub fn is_warming_up(running_ms: i64, has_resumed_commits: bool) -> bool {
     running_ms < if has_resumed_commits { SHORT_WARM_UP_MS } else { WARM_UP_MS }
 }
 
-/// `None` until the probes have run. `stalled` says whether the heartbeat is overdue.
+/// `None` until the probes have run. `stalled` means that the writer's heartbeat is overdue.
 pub fn snapshot(board: &Board, stalled: bool) -> Option<Snapshot> {
     let all = board.all();
     if all.iter().all(|(name, ..)| *name != "others") {
         return None;
     }
     let mut snapshot = Snapshot::default();
-    for (name, verdict, answer) in all {
+    for (name, verdict, round) in all {
         let is_writer = name == DATABASE && verdict.ok;
         snapshot.writer |= is_writer;
-        for mut report in answer.reports {
+        for mut report in round.reports {
             report.ok &= verdict.age_ms <= STALE_MS;
             if is_writer && stalled {
                 report.readings.insert(history::COMMITS_BLOCKED.to_owned(), "yes".to_owned());
@@ -37,7 +37,7 @@ pub fn snapshot(board: &Board, stalled: bool) -> Option<Snapshot> {
             if name == DATABASE && host_system::pause::current().is_some() {
                 report.readings.insert(history::FAILOVER_PAUSED.to_owned(), "yes".to_owned());
             }
-            // The probe runs too seldom to time the move of a virtual IP.
+            // Check the virtual IP again: the probe interval is too long to time its moves.
             let address = report.readings.get(reading::ADDRESS).filter(|_| report.name.starts_with("holds-"));
             if let Some(address) = address.and_then(|address| address.parse().ok()) {
                 report.readings = host_system::probes::holds::address(address).readings;
@@ -56,10 +56,10 @@ pub struct Boot {
 
 impl Boot {
     pub fn read() -> Self {
-        let kernel = fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default();
+        let kernel_boot_id = fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default();
         // The start time is in hundredths of a second.
         let at_ms = host_system::procfs::Process::read(1).map_or(0, |init| init.start_time.cast_signed() * 10);
-        Self { id: format!("{}+{at_ms}", kernel.trim()), at_ms }
+        Self { id: format!("{}+{at_ms}", kernel_boot_id.trim()), at_ms }
     }
 }
 

@@ -1,8 +1,8 @@
-//! Records the history, and exchanges it with the other agents. The `history` crate decides what is recorded.
+//! Records the history, and exchanges it with the other agents. The `history` crate selects the events.
 //!
-//! Failover must never depend on this module. It changes nothing on the board but an outdated maintenance list, runs on
-//! threads of its own, and is restarted after a panic, which would end the process in any other thread. All disk access
-//! for records is on the [`store`]'s thread.
+//! Failover must never depend on this module. Its only change to the board is to update the maintenance list. It runs
+//! on its own threads, and is restarted after a panic; a panic in any other thread terminates the process. All disk
+//! access for records is on the [`store`]'s thread.
 
 mod alerts;
 mod local;
@@ -41,15 +41,15 @@ use crate::server::Handoff;
 const TICK: Duration = Duration::from_millis(500);
 const RESTART_DELAY: Duration = Duration::from_secs(30);
 const MEMORY: &str = "memory.json";
-/// For client probes that wait for a timeout.
+/// Client probes can block until their timeout.
 const PROBE_THREADS: usize = 8;
-/// Records that wait for a hung disk.
+/// The number of records that are buffered while the disk hangs.
 const MAX_WAITING: usize = 1000;
 
-/// The repairs of the other threads, with their uptimes.
+/// Repair events from the other threads, each with the uptime at which it occurred.
 type Repairs = std::sync::mpsc::Receiver<(Duration, Event)>;
 
-/// The state that survives a restart. If it is lost, the current state is taken as already recorded.
+/// The state that survives a restart. If it is lost, the current state is assumed to be recorded already.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 struct Memory {
@@ -98,7 +98,7 @@ async fn run(
     let (rebooted, paused) = (tracker.is_new_boot(&boot.id), host_system::pause::current().is_some());
     let mut interruption = position.and_then(|position| interrupted(position.heartbeat?, rebooted, paused));
     let was_committing = position.is_none_or(|position| position.heartbeat.is_some());
-    let mut waiting: Vec<String> = Vec::new();
+    let mut buffered: Vec<String> = Vec::new();
     let mut ticks = tokio::time::interval(TICK);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let server = server::Server::new(&shared, &store, board);
@@ -134,25 +134,25 @@ async fn run(
             events.extend(recorder.observe(&mut observer, uptime_ms));
         }
         shared.lock().observed_until_ms = observer.until_ms;
-        waiting.extend(
+        buffered.extend(
             events.into_iter().filter_map(|(at_ms, event)| Record { at_ms, host: host.to_owned(), event }.to_line()),
         );
-        waiting.drain(..waiting.len().saturating_sub(MAX_WAITING));
+        buffered.drain(..buffered.len().saturating_sub(MAX_WAITING));
 
         let memory =
             Memory { local: tracker.memory.clone(), observer: observer.memory.clone(), last_alert: alerts.last };
         let changed = (memory != saved).then(|| serde_json::to_vec(&memory).unwrap_or_default());
         let heartbeat = writes::latest(&heartbeats, config, board, offset_ms);
         let position = Position { observed_until_ms: observer.until_ms, correction_ms, heartbeat };
-        let lines = waiting.join("\n");
+        let lines = buffered.join("\n");
         let accepted = store.submit(move |store| {
             store.add(&lines);
-            // The log reports an unwritable directory.
+            // Errors are ignored here, because `Store::add` logs an unwritable directory.
             let _ = changed.map(|memory| host_system::store::replace(&directory.join(MEMORY), &memory, 0o600));
             let _ = position::write(directory, &position);
         });
         if accepted {
-            (waiting, saved) = (vec![], memory);
+            (buffered, saved) = (vec![], memory);
         }
     }
     Err(std::io::Error::other("the thread that writes the history has ended"))

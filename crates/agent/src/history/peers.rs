@@ -1,4 +1,4 @@
-//! A recorder's polling of the other agents and of the endpoints. Each has its own task, so a dead host delays no other.
+//! Polls the other agents and the endpoints for a recorder, each in its own task, so that a dead host delays no others.
 
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
@@ -17,11 +17,11 @@ use crate::board::Board;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
-/// The clock in a slower reply is too imprecise to count.
+/// The timestamp in a slower reply is too imprecise to use.
 const MAX_ROUND_TRIP_MS: i64 = 200;
-/// Endpoints are probed only for this long after a change, or while they fail: each connection fills a server's log.
+/// Endpoints are probed only for this long after a change, or while they fail: servers log every connection.
 const PROBE_WINDOW_MS: i64 = 10_000;
-/// While waiting for the end of an outage.
+/// Applies to a failing endpoint within the probe window, to time the end of an outage.
 const PROBE_INTERVAL: Duration = Duration::from_millis(400);
 const SLOW_PROBE_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -29,9 +29,9 @@ pub async fn poll_agent(shared: Shared, board: Arc<Board>, name: String, address
     let mut poller = Poller { shared, board, name, address };
     let mut stream = None;
     loop {
-        let (next, begun_ms) = (Instant::now() + interval, uptime_ms());
+        let (next, started_ms) = (Instant::now() + interval, uptime_ms());
         let connection = poller.attempt(&mut stream).await;
-        poller.record_connection(connection, begun_ms);
+        poller.record_connection(connection, started_ms);
         sleep_until(next).await;
     }
 }
@@ -45,7 +45,7 @@ struct Poller {
 
 impl Poller {
     async fn attempt(&mut self, open_stream: &mut Option<TlsStream<TcpStream>>) -> Connection {
-        let begun_ms = uptime_ms();
+        let started_ms = uptime_ms();
         if let Some(mut stream) = open_stream.take() {
             match timeout(REQUEST_TIMEOUT, self.exchange(&mut stream)).await {
                 Ok(Ok(connection)) => {
@@ -63,7 +63,7 @@ impl Poller {
         };
         if self.shared.lock().peers.get(&self.name).is_some_and(|peer| peer.connection == Some(Connection::Unreachable))
         {
-            self.record_connection(Connection::Hung, begun_ms);
+            self.record_connection(Connection::Hung, started_ms);
         }
         let establish = async {
             let mut stream = handshake(stream, self.address).await?;
@@ -91,10 +91,11 @@ impl Poller {
         let (mut state, received_ms) = (self.shared.lock(), uptime_ms());
         let (middle_ms, precise) = (sent_ms.midpoint(received_ms), received_ms - sent_ms <= MAX_ROUND_TRIP_MS);
         let peer = state.peers.entry(self.name.clone()).or_default();
-        let counts = precise || peer.time.is_none();
+        let use_timestamp = precise || peer.time.is_none();
         peer.log = status.log;
-        peer.time = counts.then_some((status.time_ms, middle_ms)).or(peer.time);
-        // The last snapshot stands in for a starting agent, whose host may have become the writer since.
+        peer.time = use_timestamp.then_some((status.time_ms, middle_ms)).or(peer.time);
+        // A starting agent has no snapshot yet. Reuse its last one, but record that the host may since have become the
+        // writer.
         if status.writer
             && status.fingerprint.is_none()
             && let Some((fingerprint, snapshot)) = &mut peer.snapshot
@@ -106,17 +107,17 @@ impl Poller {
             peer.snapshot = Some(snapshot);
             state.changed_ms = received_ms;
         }
-        if counts {
+        if use_timestamp {
             state.clock.vote(&self.name, status.clock_ms, middle_ms);
         }
         Ok(if status.fingerprint.is_some() { Connection::Established } else { Connection::NoAgent })
     }
 
-    fn record_connection(&self, connection: Connection, begun_ms: i64) {
+    fn record_connection(&self, connection: Connection, started_ms: i64) {
         let mut state = self.shared.lock();
         let peer = state.peers.entry(self.name.clone()).or_default();
         peer.silent_since_ms =
-            (connection != Connection::Established).then(|| peer.silent_since_ms.unwrap_or(begun_ms));
+            (connection != Connection::Established).then(|| peer.silent_since_ms.unwrap_or(started_ms));
         if peer.connection.replace(connection) != Some(connection) {
             state.changed_ms = uptime_ms();
         }
@@ -149,7 +150,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_poll_leaves_both_agents_with_the_newer_maintenance_list() {
+    async fn a_poll_gives_both_agents_the_newer_maintenance_list() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().to_owned();
         let store = StoreHandle::start(move || Store::open(&path, path.join("inbox"))).unwrap();
@@ -161,18 +162,18 @@ mod tests {
                 board.adopt_maintenance(Maintenance { changed_ms, hosts: vec![] });
                 board
             });
-            let (mut near, far) = tokio::io::duplex(4096);
+            let (mut client_stream, server_stream) = tokio::io::duplex(4096);
             let server = Server::new(&Shared::new(None), &store, &boards[1]);
-            tokio::spawn(async move { server.serve(far, client).await });
+            tokio::spawn(async move { server.serve(server_stream, client).await });
             let (board, address) = (Arc::clone(&boards[0]), SocketAddr::from(([127, 0, 0, 1], 0)));
             let poller = Poller { shared: Shared::new(None), board, name: "b".to_owned(), address };
-            assert_eq!(poller.exchange(&mut near).await.is_ok(), client == Client::Agent);
+            assert_eq!(poller.exchange(&mut client_stream).await.is_ok(), client == Client::Agent);
             assert_eq!(boards.map(|board| board.maintenance().changed_ms), after);
         }
     }
 
     #[test]
-    fn the_poll_of_an_earlier_release_is_understood() {
+    fn a_status_request_from_an_older_release_is_parsed() {
         serde_json::from_str::<Request>(r#"{"status":{"timeMs":1,"known":null}}"#).unwrap();
     }
 }

@@ -1,4 +1,4 @@
-//! Connections to other agents.
+//! TLS connections to other agents for the history protocol.
 
 use std::io;
 use std::net::SocketAddr;

@@ -1,4 +1,4 @@
-//! The additional work of an agent that is a recorder: it turns what it polls into a view of the cluster.
+//! The recorder role: polls all agents, and derives a view of the cluster from their snapshots.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -19,7 +19,7 @@ use super::store::StoreHandle;
 use super::{TICK, peers, sync};
 use crate::board::Board;
 
-/// For this long, the last snapshot stands in for an agent that is restarting.
+/// How long the last snapshot of a restarting agent remains in use.
 const RESTART_GRACE_MS: i64 = 10_000;
 /// A recorder polls at most about a hundred hosts per second.
 const INTERVAL_PER_HOST: Duration = Duration::from_millis(10);
@@ -30,7 +30,7 @@ pub struct Recorder<'a> {
     shared: &'a Shared,
     store: &'a StoreHandle,
     board: &'a Arc<Board>,
-    /// `None` on a host that is no recorder.
+    /// `None` on a host that is not a recorder.
     config: Option<Config>,
     modified: Option<SystemTime>,
     tasks: JoinSet<()>,
@@ -46,7 +46,7 @@ impl<'a> Recorder<'a> {
         Self { host, shared, store, board, config: None, modified: None, tasks: JoinSet::new(), assessed: None }
     }
 
-    /// Loads a new configuration, and moves the clock to the median.
+    /// Reloads the configuration if it has changed, and sets the cluster clock to the median of the hosts' clocks.
     pub fn update(&mut self) {
         let modified = std::fs::metadata(RECORDER_CONFIGURATION).and_then(|file| file.modified()).ok();
         if std::mem::replace(&mut self.modified, modified) != modified {
@@ -88,7 +88,8 @@ impl<'a> Recorder<'a> {
         self.tasks.spawn(sync::run(self.shared.clone(), self.store.clone(), others));
     }
 
-    /// Returns nothing, so that the time counts as unobserved, while this recorder knows too little.
+    /// Returns the view changes. If the evidence is insufficient, there are none, and the period is marked as
+    /// unobserved.
     pub fn observe(&mut self, observer: &mut Observer, uptime_ms: i64) -> Vec<(i64, Event)> {
         let Some(config) = &self.config else { return vec![] };
         let changing = progress::generation() < Some(config.generation) || progress::unfinished_run_age().is_some();
@@ -96,9 +97,9 @@ impl<'a> Recorder<'a> {
         if are_control_agents_stopped(&config.cluster, &state.peers) {
             return vec![];
         }
-        let own = Contact { state: HostState::Reachable, silent_since_ms: None };
-        let mut contacts = BTreeMap::from([(self.host.to_owned(), own)]);
-        let mut current: BTreeMap<&str, _> = state.own.iter().map(|own| (self.host, own)).collect();
+        let own_contact = Contact { state: HostState::Reachable, silent_since_ms: None };
+        let mut contacts = BTreeMap::from([(self.host.to_owned(), own_contact)]);
+        let mut current: BTreeMap<&str, _> = state.own.iter().map(|own_contact| (self.host, own_contact)).collect();
         let mut agentless = BTreeSet::new();
         for (name, peer) in &state.peers {
             let Some(host_state) = classify(peer, uptime_ms, changing) else { return vec![] };
@@ -132,14 +133,14 @@ impl<'a> Recorder<'a> {
     }
 }
 
-/// The other recorders alone cannot tell whether such hosts still serve.
+/// In that case, the remaining recorders cannot determine whether the control hosts still serve clients.
 fn are_control_agents_stopped(cluster: &model::Cluster, peers: &BTreeMap<String, Peer>) -> bool {
     let control = cluster.hosts.iter().filter(|host| host.roles.contains(&model::Role::Control));
     let connections = control.map(|host| peers.get(host.name.as_str()).and_then(|peer| peer.connection));
     connections.map(|connection| connection == Some(Connection::NoAgent)).reduce(|a, b| a && b) == Some(true)
 }
 
-/// `None` if the host may well be working, but there is no snapshot of it.
+/// `None` if the host may be healthy, but there is no snapshot of it.
 fn classify(peer: &Peer, uptime_ms: i64, changing: bool) -> Option<HostState> {
     let restarting = peer.silent_since_ms.is_some_and(|since_ms| uptime_ms - since_ms < RESTART_GRACE_MS);
     match peer.connection? {
@@ -157,7 +158,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_stop_of_every_control_agent_suspends_the_recording() {
+    fn recording_is_suspended_only_if_all_control_agents_are_stopped() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         for (case, connections, expected) in [
             ("all are stopped", &[NoAgent, NoAgent, NoAgent][..], true),

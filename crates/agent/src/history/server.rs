@@ -1,4 +1,4 @@
-//! Answers the recorders and the consoles.
+//! Serves the history protocol to recorders and consoles.
 
 use std::io;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use super::store::StoreHandle;
 use crate::board::{Board, DATABASE};
 use crate::metrics;
 
-/// Five recorders need two each. The rest is for connections that a partition has left behind.
+/// Five recorders need two connections each. The rest allows for half-open connections after a partition.
 const MAX_CONNECTIONS: usize = 48;
 /// Counted separately, so that consoles cannot displace recorders. Each needs up to three.
 const MAX_CONSOLES: usize = 48;
@@ -77,7 +77,7 @@ impl Server {
         Ok((start.into_stream(Arc::new(config.map_err(io::Error::other)?)).await?, client, permit))
     }
 
-    /// Until the connection fails or is idle.
+    /// Handles requests until the connection fails or is idle.
     pub async fn serve(&self, mut stream: impl AsyncRead + AsyncWrite + Unpin, client: Client) -> io::Result<()> {
         loop {
             timeout(IDLE_TIMEOUT, self.answer(&mut stream, client)).await??;
@@ -116,13 +116,13 @@ impl Server {
         }
     }
 
-    fn status(&self, time_ms: Option<i64>, known: Option<u64>) -> Status {
+    fn status(&self, time_ms: Option<i64>, known_fingerprint: Option<u64>) -> Status {
         let (mut state, uptime_ms) = (self.shared.lock(), uptime_ms());
         if let Some(time_ms) = time_ms.filter(|_| !state.is_recorder) {
             state.clock.adopt(time_ms, uptime_ms);
             state.clock_checked = true;
         }
-        let changed = state.own.as_ref().filter(|(fingerprint, _)| Some(*fingerprint) != known);
+        let changed = state.own.as_ref().filter(|(fingerprint, _)| Some(*fingerprint) != known_fingerprint);
         Status {
             clock_ms: clock::now_ms(),
             time_ms: state.clock.at(uptime_ms),

@@ -21,13 +21,13 @@ pub fn millis(duration: Duration) -> i64 {
 #[derive(Clone)]
 pub struct Shared(Arc<Mutex<State>>);
 
-/// All times are uptimes, unless they are named otherwise.
+/// All times are uptimes, unless stated otherwise.
 pub struct State {
     pub clock: ClusterClock,
     /// Whether the clock has ever been compared with others. Until then nothing is recorded.
     pub clock_checked: bool,
     pub is_recorder: bool,
-    /// The revision of the configuration, on a recorder.
+    /// `None` unless this host is a recorder.
     pub applied: Option<Revision>,
     /// This host's snapshot with its fingerprint; `None` while the agent is starting.
     pub own: Option<(u64, Arc<Snapshot>)>,
@@ -36,18 +36,18 @@ pub struct State {
     pub as_client: BTreeMap<String, ProbeReport>,
     /// When a snapshot or the reachability of a host last changed.
     pub changed_ms: i64,
-    /// The cluster time until which this recorder's latest view holds.
+    /// The cluster time until which this recorder's latest view is valid.
     pub observed_until_ms: Option<i64>,
 }
 
-/// Another agent, as a recorder has last seen it.
+/// A recorder's latest information about another agent.
 #[derive(Default)]
 pub struct Peer {
     pub snapshot: Option<(u64, Arc<Snapshot>)>,
     /// `None` until the first attempt has ended.
     pub connection: Option<Connection>,
     pub silent_since_ms: Option<i64>,
-    /// Its cluster time, and the uptime at which it was read.
+    /// The peer's cluster time, and the local uptime at which it was read.
     pub time: Option<(i64, i64)>,
     pub log: Digest,
 }
@@ -57,7 +57,7 @@ pub enum Connection {
     Established,
     /// The host refuses or closes connections, or its agent has no snapshot yet.
     NoAgent,
-    /// The kernel accepts connections, but nothing answers: the agent hangs, or the whole host is paused.
+    /// The kernel accepts connections, but there is no reply: the agent hangs, or the whole host is paused.
     Hung,
     /// The handshake fails, as it does with an agent of an earlier release.
     Incompatible,

@@ -1,4 +1,4 @@
-//! This host's copy of the history, with an index by which copies are compared.
+//! This host's copy of the history, with an index of digests for comparison with other copies.
 
 use std::collections::{BTreeMap, HashSet};
 use std::io;
@@ -13,9 +13,9 @@ use wire::history::{Digest, Line, day_of};
 
 const MAX_DAYS: usize = 400;
 const MAX_BYTES: u64 = 64 << 20;
-/// Lines that cannot be written stay in memory, from where the other hosts still get them.
+/// Lines that cannot be written stay in memory, where other hosts can still fetch them.
 const MAX_UNSAVED_BYTES: usize = 256 << 10;
-/// The most that one reply to another host contains, give or take a line.
+/// The size limit of a reply to another host. The last line may exceed it.
 const REPLY_BYTES: usize = 128 << 10;
 const HOUR_MS: i64 = 3_600_000;
 const IMPORT_INTERVAL: Duration = Duration::from_secs(1);
@@ -25,7 +25,7 @@ pub struct Store {
     log: Log,
     inbox: Log,
     hours: BTreeMap<i64, Digest>,
-    /// The files as they were when they were indexed or imported.
+    /// The stamp of each day's file when it was last indexed or imported.
     indexed: BTreeMap<i64, Stamp>,
     imported: BTreeMap<i64, Stamp>,
     unsaved: Vec<String>,
@@ -148,7 +148,7 @@ impl Store {
         self.imported = stamps;
     }
 
-    /// Applies the retention, notices files that something else has changed, and retries failed writes.
+    /// Applies the retention, reindexes externally modified files, and retries failed writes.
     fn check(&mut self) {
         if let Some(deleted) = self.log.prune(MAX_DAYS, MAX_BYTES) {
             self.first_day = self.first_day.max(deleted + 1);
@@ -173,7 +173,7 @@ fn merged(a: Digest, b: &Digest) -> Digest {
 
 type Job = Box<dyn FnOnce(&mut Store) + Send>;
 
-/// A [`Store`] on a thread of its own, so that a hung disk stalls nothing else.
+/// A [`Store`] on a dedicated thread, so that a hung disk stalls nothing else.
 #[derive(Clone)]
 pub struct StoreHandle {
     jobs: SyncSender<Job>,
@@ -242,7 +242,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn lines_that_cannot_be_written_are_served_from_memory_and_saved_later() {
+    fn unwritable_lines_are_served_from_memory_and_saved_later() {
         let root = tempfile::tempdir().unwrap();
         let directory = root.path().join("missing");
         let mut store = Store::open(&directory, root.path().join("inbox"));

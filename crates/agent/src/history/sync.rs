@@ -1,4 +1,4 @@
-//! A recorder copies what it lacks from every other agent. Digests narrow that down to days, hours and single lines.
+//! Copies missing lines from every other agent to this recorder, by comparing digests per day and then per hour.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -18,25 +18,27 @@ const INTERVAL: Duration = Duration::from_secs(1);
 /// A longer transfer continues in the next round, after the other hosts have had their turn.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Our digest and a peer's at a time when we had all its lines. They stay different if it has fewer.
+/// The local and a peer's digest when all of its lines had been copied. They remain different if it has fewer lines.
 type Compared = (Digest, Digest);
 
 pub async fn run(shared: Shared, store: StoreHandle, peers: Vec<(String, SocketAddr)>) {
-    let mut known: Vec<(Option<Compared>, BTreeMap<i64, Compared>)> = vec![Default::default(); peers.len()];
+    let mut synced: Vec<(Option<Compared>, BTreeMap<i64, Compared>)> = vec![Default::default(); peers.len()];
     loop {
-        for ((name, address), (whole, days)) in peers.iter().zip(&mut known) {
+        for ((name, address), (synced_total, days)) in peers.iter().zip(&mut synced) {
             let connected = |peer: &&super::shared::Peer| peer.connection == Some(Connection::Established);
-            let Some(theirs) = shared.lock().peers.get(name).filter(connected).map(|peer| peer.log) else { continue };
-            let compared = (store.digest(), theirs);
+            let Some(peer_digest) = shared.lock().peers.get(name).filter(connected).map(|peer| peer.log) else {
+                continue;
+            };
+            let compared = (store.digest(), peer_digest);
             // Most agents of a large cluster have no events, and each visit costs a TLS handshake.
-            if theirs.count == 0 || compared.0 == theirs || *whole == Some(compared) {
+            if peer_digest.count == 0 || compared.0 == peer_digest || *synced_total == Some(compared) {
                 continue;
             }
             let transfer = async {
                 let mut stream = handshake(TcpStream::connect(address).await?, *address).await?;
                 pull(&mut stream, &store, days).await
             };
-            *whole = matches!(timeout(TRANSFER_TIMEOUT, transfer).await, Ok(Ok(()))).then_some(compared);
+            *synced_total = matches!(timeout(TRANSFER_TIMEOUT, transfer).await, Ok(Ok(()))).then_some(compared);
         }
         sleep(INTERVAL).await;
     }
@@ -45,21 +47,21 @@ pub async fn run(shared: Shared, store: StoreHandle, peers: Vec<(String, SocketA
 async fn pull(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     store: &StoreHandle,
-    known: &mut BTreeMap<i64, Compared>,
+    synced: &mut BTreeMap<i64, Compared>,
 ) -> io::Result<()> {
-    let theirs: Digests = call(stream, &Request::Days).await?;
-    let ours = store.run(|store| store.days()).await?;
-    known.retain(|day, _| theirs.contains_key(day));
-    for (day, digest) in theirs.into_iter().rev() {
-        let compared = (ours.get(&day).copied().unwrap_or_default(), digest);
-        if compared.0 == digest || known.get(&day) == Some(&compared) {
+    let peer_days: Digests = call(stream, &Request::Days).await?;
+    let local_days = store.run(|store| store.days()).await?;
+    synced.retain(|day, _| peer_days.contains_key(day));
+    for (day, digest) in peer_days.into_iter().rev() {
+        let compared = (local_days.get(&day).copied().unwrap_or_default(), digest);
+        if compared.0 == digest || synced.get(&day) == Some(&compared) {
             continue;
         }
-        let Some(our_hours) = store.run(move |store| store.accepts(day).then(|| store.hours(day))).await? else {
+        let Some(local_hours) = store.run(move |store| store.accepts(day).then(|| store.hours(day))).await? else {
             continue;
         };
-        let (their_hours, mut added): (Digests, usize) = (call(stream, &Request::Hours { day }).await?, 0);
-        for (hour, _) in their_hours.into_iter().filter(|(hour, digest)| our_hours.get(hour) != Some(digest)) {
+        let (peer_hours, mut added): (Digests, usize) = (call(stream, &Request::Hours { day }).await?, 0);
+        for (hour, _) in peer_hours.into_iter().filter(|(hour, digest)| local_hours.get(hour) != Some(digest)) {
             while let Some(except) = store.run(move |store| store.accepts(day).then(|| store.ids(hour))).await? {
                 let lines: String = call(stream, &Request::Lines { hour, except }).await?;
                 match store.run(move |store| store.add(&lines)).await? {
@@ -69,7 +71,7 @@ async fn pull(
             }
         }
         if added == 0 {
-            known.insert(day, compared);
+            synced.insert(day, compared);
         }
     }
     Ok(())
@@ -101,7 +103,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn copies_merge_after_a_partition_and_repair_each_other() {
+    async fn sync_merges_diverged_stores_and_repairs_corrupt_files() {
         let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
         let [a, b] = [open(&directories[0]), open(&directories[1])];
         // More lines in one hour than fit in a reply.

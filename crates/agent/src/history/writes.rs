@@ -11,7 +11,7 @@ use crate::board::{Board, DATABASE};
 /// HAProxy drops a Galera writer about this long after the last tick of its agent.
 const BALANCER_GRACE_MS: i64 = 1000;
 
-/// The new events. `offset_ms` converts an uptime to cluster time.
+/// Returns the new events. `offset_ms` converts an uptime to cluster time.
 pub fn poll(tracker: &mut HeartbeatTracker, board: &Board, offset_ms: i64) -> Vec<(i64, Event)> {
     let now_ms = uptime_ms();
     let Pending { commits, blocked } = board.writes.take();
@@ -20,7 +20,7 @@ pub fn poll(tracker: &mut HeartbeatTracker, board: &Board, offset_ms: i64) -> Ve
     events.into_iter().map(|(at_ms, event)| (at_ms + offset_ms, event)).collect()
 }
 
-/// The heartbeat from which the next agent measures the outage, should this one end now.
+/// The heartbeat from which the next agent process measures the outage if this process exits now.
 pub fn latest(tracker: &HeartbeatTracker, config: &Config, board: &Board, offset_ms: i64) -> Option<Heartbeat> {
     // While failover is paused, clients need no agent.
     let at_ms = tracker.latest_ms().filter(|_| host_system::pause::current().is_none())?;

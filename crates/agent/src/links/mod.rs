@@ -1,7 +1,8 @@
 //! Monitors the network links of a host that has service networks.
 //!
-//! Twice a second the agent probes a few peers on each link. If none answers on one link, it fetches their reports over
-//! another, and [`tracker`] decides whose link is at fault. A host does not hold a virtual IP while a link that it needs is down.
+//! Twice a second the agent probes a few peers on each link. If no peer responds on one link, it fetches their reports
+//! over another link, and [`tracker`] decides whose link is at fault. A host releases a virtual IP while a link that
+//! the address needs is down.
 
 pub(crate) mod state;
 mod tracker;
@@ -20,7 +21,7 @@ use crate::board::Board;
 use crate::{Error, worker};
 
 const ROUND_INTERVAL: Duration = Duration::from_millis(500);
-/// For all probes of a round, which run in parallel.
+/// Shared by all probes of a round, which run in parallel.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(400);
 
 /// Starts monitoring, if this host has service networks.
@@ -32,9 +33,9 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     worker::start("links", move || {
         let mut trackers = vec![Tracker::default(); config.links.len()];
         loop {
-            let begun = Instant::now();
+            let started = Instant::now();
             board.links.publish(round(&config, &mut trackers));
-            std::thread::sleep(ROUND_INTERVAL.saturating_sub(begun.elapsed()));
+            std::thread::sleep(ROUND_INTERVAL.saturating_sub(started.elapsed()));
         }
     })
 }
@@ -43,15 +44,15 @@ fn round(config: &Config, trackers: &mut [Tracker]) -> Vec<(LinkState, BTreeSet<
     let agent = |address: &IpAddr| SocketAddr::new(*address, config.listen.port());
     let peers = || config.links.iter().flat_map(|link| &link.peers);
     let open = net::probe_ports(&peers().map(|(_, address)| agent(address)).collect(), PROBE_TIMEOUT);
-    let answers = |(_, address): &(&String, &IpAddr)| open.get(&agent(address)) == Some(&true);
+    let responds = |(_, address): &(&String, &IpAddr)| open.get(&agent(address)) == Some(&true);
     let observe = |monitored: &MonitoredLink| LinkState {
-        reaches: monitored.peers.iter().filter(answers).map(|(host, _)| host.clone()).collect(),
+        reaches: monitored.peers.iter().filter(responds).map(|(host, _)| host.clone()).collect(),
         ..LinkState::of_carrier(monitored.network.clone(), monitored.address, link::has_carrier(monitored.address))
     };
     let observed: Vec<_> = config.links.iter().map(observe).collect();
     let mut reported = Vec::new();
     if observed.iter().any(|state| !state.carrier || state.reaches.is_empty()) {
-        let reachable: BTreeMap<_, _> = peers().filter(answers).collect();
+        let reachable: BTreeMap<_, _> = peers().filter(responds).collect();
         reported.extend(reachable.into_values().filter_map(|address| link::reported_by(agent(address))).flatten());
     }
     let evaluate = |((monitored, tracker), observed): ((&MonitoredLink, &mut Tracker), LinkState)| {

@@ -9,7 +9,7 @@ use host_system::clock;
 use wire::Note;
 use wire::link::LinkState;
 
-/// An older report is no evidence for other hosts.
+/// An older report is not served to other hosts.
 const MAX_REPORT_AGE: Duration = Duration::from_secs(4);
 
 /// The results of the last round, for the agent's other threads.
@@ -42,13 +42,13 @@ impl Links {
         self.needed_by(vip).into_iter().find_map(|state| Some(state.failure?.note(state.address)))
     }
 
-    /// Whether this host reaches no peer on the service network of an address. Its failed probes then prove nothing about
-    /// the holder.
+    /// Whether this host reaches no peer on the service network of an address. If so, its failed probes do not show
+    /// that the holder has failed.
     pub(crate) fn is_cut_off_from(&self, vip: IpAddr) -> bool {
         self.needed_by(vip).iter().any(|state| state.network.is_some() && state.reaches.is_empty())
     }
 
-    /// The hosts that could take over from a primary whose link is down; empty while it is up.
+    /// The hosts that could replace this host as the primary while its link is down; otherwise empty.
     pub(crate) fn successors(&self) -> Vec<String> {
         self.successors.read().unwrap_or_else(PoisonError::into_inner).clone()
     }

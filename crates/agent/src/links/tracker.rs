@@ -1,13 +1,14 @@
 //! Decides whether a network link of this host is down. No I/O.
 //!
-//! Silence alone proves nothing: the peers may be dead, or a firewall may block the probes. So a link with a carrier counts
-//! as down only if this host reaches no peer on it, while two other hosts reach each other on the same network.
+//! Unanswered probes are inconclusive: the peers may be down, or a firewall may block the probes. A link with a carrier
+//! is therefore down only if this host reaches no peer on it, while two other hosts reach each other on the same
+//! network.
 
 use std::time::Duration;
 
 use wire::link::{LinkFailure, LinkState};
 
-/// How long evidence must last before the verdict changes. A lost carrier counts at once.
+/// How long evidence must last before the verdict changes. A loss of carrier takes effect immediately.
 const CONFIRMATION_DELAY: Duration = Duration::from_secs(2);
 /// A switch port with spanning tree has a carrier for 30 s before it forwards. A host that rejoined earlier would miss the
 /// holder's advertisements, and become a second holder.
@@ -37,7 +38,7 @@ impl Tracker {
         self.failure
     }
 
-    /// Completes the `observed` carrier and peers with a verdict. `reported` has the links of the peers that answered.
+    /// Adds a verdict to the `observed` link state. `reported` has the link states of the peers that responded.
     pub(super) fn update(&mut self, me: &str, observed: LinkState, reported: &[LinkState], now: Duration) -> LinkState {
         let peers: Vec<_> = reported.iter().filter(|peer| peer.network == observed.network).collect();
         let peer_is_up = peers.iter().any(|peer| peer.carrier && peer.failure.is_none());
@@ -80,7 +81,7 @@ mod tests {
 
     const SERVICE: Option<&str> = Some("service");
 
-    /// A link that reaches the hosts with these one-letter names; `-` has no carrier.
+    /// A link that reaches the hosts with these one-letter names. `-` means no carrier.
     fn link(network: Option<&str>, reaches: &str) -> LinkState {
         LinkState {
             reaches: reaches.chars().filter(char::is_ascii_alphabetic).map(String::from).collect(),
@@ -94,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_is_down_only_with_evidence_against_this_host() {
+    fn a_link_is_down_only_if_the_fault_is_attributable_to_this_host() {
         let cases: [(&str, Option<&str>, &str, &[&str], _); 10] = [
             ("healthy", SERVICE, "bc", &[], (None, false, false)),
             ("cable pulled", SERVICE, "-", &["c", "b"], (Some(NoCarrier), true, false)),

@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use wire::network::{Impairment, NetworkReport, PathState};
 
-/// How long a mark outlasts its evidence. It doubles with each relapse.
+/// How long a host stays marked as impaired after the last evidence. The time doubles with each recurrence.
 const FIRST_HOLD: Duration = Duration::from_secs(10);
 const MAX_HOLD: Duration = Duration::from_secs(320);
-/// The same kind of fault within this time is a relapse.
+/// The same kind of fault within this time is a recurrence.
 const RELAPSE_WINDOW: Duration = Duration::from_secs(600);
 
 #[derive(Clone, Copy, Debug)]
@@ -47,10 +47,13 @@ impl Marks {
         for host in &hosts {
             let paths = hosts.iter().filter_map(|peer| Some((*peer, path(host, peer)?)));
             let paths: Vec<_> = paths.filter(|(_, state)| *state != PathState::Unreachable).collect();
-            let (ends, faults): (Vec<_>, Vec<_>) =
+            let (faulty_peers, faults): (Vec<_>, Vec<_>) =
                 paths.iter().filter_map(|(peer, state)| Some((*peer, state.impairment()?))).unzip();
-            let Some(impairment) = faults.into_iter().max().filter(|_| 2 * ends.len() > paths.len()) else { continue };
-            let has_witnesses = ends.iter().any(|a| ends.iter().any(|b| path(a, b) == Some(PathState::Clean)));
+            let Some(impairment) = faults.into_iter().max().filter(|_| 2 * faulty_peers.len() > paths.len()) else {
+                continue;
+            };
+            let has_witnesses =
+                faulty_peers.iter().any(|a| faulty_peers.iter().any(|b| path(a, b) == Some(PathState::Clean)));
             let hold = match self.0.get(*host) {
                 Some(mark) if mark.is_active(now) => mark.hold,
                 _ if !has_witnesses => continue,
@@ -64,7 +67,8 @@ impl Marks {
             };
             self.0.insert((*host).clone(), Mark { impairment, confirmed: now, hold });
         }
-        // Impaired hosts leave service, so they must be a minority. Current evidence takes precedence over a hold.
+        // Impaired hosts are taken out of service, so they must be a minority. Current evidence takes precedence over a
+        // hold.
         let marked = |applies: &dyn Fn(&Mark) -> bool| {
             let marks = self.0.iter().filter(|(_, mark)| applies(mark));
             let marked: BTreeMap<_, _> = marks.map(|(host, mark)| (host.clone(), mark.impairment)).collect();
@@ -120,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn a_host_that_keeps_failing_stays_marked_for_longer() {
+    fn a_recurring_fault_doubles_the_hold_time() {
         let (healthy, faulty) = ("-.. .-. ..-", "-.M .-M ..-");
         let mut marks = Marks::default();
         for (second, matrix, expected, case) in [

@@ -26,10 +26,10 @@ use crate::board::{Answer, Board};
 use crate::{Error, worker};
 
 const EXCHANGE_INTERVAL: Duration = Duration::from_secs(1);
-/// A peer's older measurements are no evidence.
+/// A peer's older measurements are ignored.
 const MAX_MEASUREMENT_AGE: Duration = Duration::from_secs(3);
 
-/// Starts measuring, if this host takes part.
+/// Starts the measurements, unless no peers are configured.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     if config.network_peers.is_empty() {
         return Ok(());
@@ -51,9 +51,9 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
 
 fn repeat(interval: Duration, mut work: impl FnMut()) {
     loop {
-        let begun = Instant::now();
+        let started = Instant::now();
         work();
-        std::thread::sleep(interval.saturating_sub(begun.elapsed()));
+        std::thread::sleep(interval.saturating_sub(started.elapsed()));
     }
 }
 
@@ -70,11 +70,12 @@ fn exchange(peer: &str, agent: SocketAddr, network: &Network) {
 fn measure(config: &Config, network: &Network) {
     let probes = |(peer, agent): (&String, &SocketAddr)| vec![*agent; network.lock().path(peer).probes()];
     let targets: Vec<_> = config.network_peers.iter().flat_map(probes).collect();
-    // A lack of local resources is no evidence about the network.
+    // An error means a lack of local resources, not a network fault.
     let Ok(results) = net::handshakes(&targets, ROUND) else { return };
     for (peer, agent) in &config.network_peers {
-        let own = targets.iter().zip(&results).filter(|(target, _)| *target == agent).map(|(_, result)| *result);
-        network.lock().path(peer).record_round(&own.collect::<Vec<_>>());
+        let peer_results =
+            targets.iter().zip(&results).filter(|(target, _)| *target == agent).map(|(_, result)| *result);
+        network.lock().path(peer).record_round(&peer_results.collect::<Vec<_>>());
     }
 }
 
@@ -93,7 +94,7 @@ fn update_report(config: &Config, board: &Board, marks: &mut Marks) {
     }
     let is_unreported = |host: &&String| {
         let has_report = state.reports(MAX_FITNESS_AGE).any(|report| report.host == **host);
-        // The mark outlasts a host that is powered off.
+        // A host that is powered off stays marked, so its path must be checked too.
         !has_report && state.paths.get(*host).is_some_and(|path| path.state().impairment().is_some())
     };
     own.unreported = own.impaired.keys().filter(is_unreported).cloned().collect();

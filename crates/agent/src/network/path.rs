@@ -14,9 +14,9 @@ const ROUNDS_PER_SECOND: usize = 4;
 const PROBES: usize = 2;
 const BURST: usize = 4;
 const LOSS_WINDOW: usize = 10 * ROUNDS_PER_SECOND;
-/// Rounds with a loss in that window; this corresponds to about 5 % of the probes.
+/// A path is lossy if this many rounds in `LOSS_WINDOW` have a loss, which is about 5 % of the probes.
 const LOSSY_ROUNDS: usize = 8;
-/// Consecutive unanswered rounds that are an outage rather than packet loss.
+/// This many consecutive unanswered rounds are an outage, not packet loss.
 const OUTAGE_ROUNDS: usize = 2;
 /// A longer outage is a failure that the failover mechanisms handle.
 const MAX_FLAP_ROUNDS: usize = 8 * ROUNDS_PER_SECOND;
@@ -24,7 +24,7 @@ const FLAPS: usize = 3;
 const FLAP_WINDOW: usize = 60 * ROUNDS_PER_SECOND;
 /// A path without an outage for this long has stopped flapping.
 const STABLE_ROUNDS: usize = 20 * ROUNDS_PER_SECOND;
-/// Consecutive full-size segments that must be dropped.
+/// This many consecutive dropped full-size segments indicate an MTU black hole.
 const DROPPED_SEGMENTS: usize = 3;
 
 #[derive(Clone, Copy, Debug)]
@@ -54,13 +54,13 @@ impl Path {
 
     pub(super) fn record_round(&mut self, results: &[Handshake]) {
         let lost = results.iter().filter(|result| **result == Handshake::Unanswered).count();
-        // The host returned before its agent listened, so the outage was a reboot.
+        // The host responds again but its agent is not listening yet, so the outage was a reboot.
         if self.is_unreachable() && results.iter().all(|result| *result == Handshake::Refused) {
             *self = Self::default();
         }
         self.rounds.push_front(Round { sent: results.len(), lost });
         self.rounds.truncate(FLAP_WINDOW);
-        // A dropped segment shows a black hole only while small packets arrive, and while it can be sent again.
+        // Dropped segments indicate a black hole only while small packets arrive and the segment test can be repeated.
         if !results.contains(&Handshake::Accepted) || (lost > 0 && self.dropped_segments < DROPPED_SEGMENTS) {
             self.dropped_segments = 0;
         }
@@ -116,7 +116,8 @@ mod tests {
 
     use super::*;
 
-    /// A digit is a round with that many of four probes lost, `r` a refused round, `M` a dropped segment, `m` a delivered one.
+    /// Events: a digit is a round that lost that many of four probes, `r` a refused round, `M` a dropped segment, and
+    /// `m` a delivered segment.
     fn state(events: &str) -> PathState {
         let mut path = Path::default();
         for event in "0".repeat(LOSS_WINDOW).chars().chain(events.chars()) {

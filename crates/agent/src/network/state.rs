@@ -10,7 +10,7 @@ use wire::network::NetworkReport;
 
 use super::path::Path;
 
-/// How long a peer counts as able to take over. Most requests of an impaired host may fail.
+/// How long a peer's report of being able to take over is valid. An impaired host may fail to fetch most reports.
 pub(super) const MAX_FITNESS_AGE: Duration = Duration::from_secs(12);
 /// Longer than two holders of a virtual IP need to notice each other after a partition.
 const RECONNECT_DELAY: Duration = Duration::from_secs(2);

@@ -1,9 +1,9 @@
 //! Decides whether this host yields an election to a candidate that other hosts reach better. No I/O.
 //!
-//! Only relative reachability counts. Nothing moves if no candidate is reachable, as when firewalls admit only clients,
-//! or if this host receives no reports: the address would be lost for no gain. A host yields only to a strict superset
-//! of its reachable ports, so two hosts cannot yield to each other. Among equally reachable hosts, those in maintenance
-//! come last. A host that starts without any report waits while the address is in service.
+//! Only relative reachability counts. No host yields if no candidate is reachable, as when firewalls admit only
+//! clients, or if this host receives no reports: the address would be lost for no gain. A host yields only to a strict
+//! superset of its reachable ports, so two hosts cannot yield to each other. Among equally reachable hosts, those in
+//! maintenance come last. A host that starts without any report waits while the address is in service.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -16,7 +16,7 @@ use crate::candidacy::Candidacy;
 /// How long evidence must last before an established candidacy changes.
 const CONFIRMATION_DELAY: Duration = Duration::from_secs(3);
 
-/// What the latest round showed of this host.
+/// The result of the latest round of reachability probes for this host.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Evidence {
     /// No other agent reports, or no port listens on this host.
@@ -32,37 +32,46 @@ pub enum Evidence {
 /// Combines the reports of all agents, including this one. `avoided` are the hosts to use last, such as those in
 /// maintenance.
 pub fn evaluate(election: &ElectionGroup, me: &str, reports: &[ReachReport], avoided: &BTreeSet<String>) -> Evidence {
-    let Some(mine) = election.candidates.iter().find(|c| c.host == me) else { return Evidence::Nothing };
-    let reaches = |by: &ReachReport, of: &Candidate, endpoint: usize| {
-        of.doors.get(endpoint).and_then(|d| by.tried.get(d)) == Some(&true)
+    let Some(own_candidate) = election.candidates.iter().find(|c| c.host == me) else { return Evidence::Nothing };
+    let reaches = |prober: &ReachReport, target: &Candidate, endpoint: usize| {
+        target.doors.get(endpoint).and_then(|d| prober.tried.get(d)) == Some(&true)
     };
-    let own = reports.iter().find(|t| t.host == me);
-    if reports.len() == 1 && own.is_some_and(|own| is_served_elsewhere(election, own)) {
+    let own_report = reports.iter().find(|report| report.host == me);
+    if reports.len() == 1 && own_report.is_some_and(|own_report| is_served_elsewhere(election, own_report)) {
         return Evidence::ServedElsewhere;
     }
     // Skip ports on which nothing listens locally, because peers cannot distinguish that from a firewall.
-    let listens = |endpoint: &usize| election.by_ports || own.is_some_and(|own| reaches(own, mine, *endpoint));
-    // While a change is rolled out, the others may not know of a port yet.
-    let tried = |endpoint: &usize| {
-        mine.doors.get(*endpoint).is_some_and(|d| reports.iter().any(|t| t.host != me && t.tried.contains_key(d)))
+    let listens = |endpoint: &usize| {
+        election.by_ports || own_report.is_some_and(|own_report| reaches(own_report, own_candidate, *endpoint))
     };
-    let open: Vec<usize> = (0..mine.doors.len()).filter(listens).filter(tried).collect();
+    // While a change is rolled out, the other hosts may not know of a port yet.
+    let is_probed = |endpoint: &usize| {
+        own_candidate
+            .doors
+            .get(*endpoint)
+            .is_some_and(|d| reports.iter().any(|report| report.host != me && report.tried.contains_key(d)))
+    };
+    let open: Vec<usize> = (0..own_candidate.doors.len()).filter(listens).filter(is_probed).collect();
     if open.is_empty() {
         return Evidence::Nothing;
     }
-    let reached = |candidate: &Candidate| -> BTreeSet<usize> {
-        let by_others =
-            |endpoint: &usize| reports.iter().any(|t| t.host != candidate.host && reaches(t, candidate, *endpoint));
+    let reachable_ports = |candidate: &Candidate| -> BTreeSet<usize> {
+        let by_others = |endpoint: &usize| {
+            reports.iter().any(|report| report.host != candidate.host && reaches(report, candidate, *endpoint))
+        };
         open.iter().copied().filter(by_others).collect()
     };
-    let here = reached(mine);
-    let better = |candidate: &&Candidate| {
-        let fit = reports.iter().any(|t| t.host == candidate.host && t.fit.contains(&election.name));
-        let there = reached(candidate);
+    let own_ports = reachable_ports(own_candidate);
+    let is_better = |candidate: &&Candidate| {
+        let fit = reports.iter().any(|report| report.host == candidate.host && report.fit.contains(&election.name));
+        let candidate_ports = reachable_ports(candidate);
         let preferred = avoided.contains(me) && !avoided.contains(&candidate.host);
-        candidate.host != me && fit && there.is_superset(&here) && (there.len() > here.len() || preferred)
+        candidate.host != me
+            && fit
+            && candidate_ports.is_superset(&own_ports)
+            && (candidate_ports.len() > own_ports.len() || preferred)
     };
-    election.candidates.iter().find(better).map_or(Evidence::Reached, |c| Evidence::YieldTo(c.host.clone()))
+    election.candidates.iter().find(is_better).map_or(Evidence::Reached, |c| Evidence::YieldTo(c.host.clone()))
 }
 
 fn is_served_elsewhere(election: &ElectionGroup, own: &ReachReport) -> bool {
@@ -71,27 +80,33 @@ fn is_served_elsewhere(election: &ElectionGroup, own: &ReachReport) -> bool {
 }
 
 /// The generation of a newer cluster file, reported by another agent, that no longer assigns the election's address to
-/// this host. A host that was offline while the address moved returns with it, and clients would find two clusters. An
-/// outdated host may still hold an address that remains assigned to it, because that is better than no holder.
+/// this host. A host that was offline while the address moved would claim it again after booting, and clients would
+/// reach two clusters. An outdated host may still hold an address that remains assigned to it, because that is better
+/// than no holder.
 pub fn outdated(election: &ElectionGroup, me: &str, generation: u64, reports: &[ReachReport]) -> Option<u64> {
     let address = election.address?;
-    let newest = reports.iter().filter(|t| t.generation > generation).max_by_key(|t| t.generation)?;
-    let mine = newest.addresses.get(&address).is_some_and(|hosts| hosts.contains(me));
-    (!mine).then_some(newest.generation)
+    let newest =
+        reports.iter().filter(|report| report.generation > generation).max_by_key(|report| report.generation)?;
+    let is_assigned = newest.addresses.get(&address).is_some_and(|hosts| hosts.contains(me));
+    (!is_assigned).then_some(newest.generation)
 }
 
 /// Whether any other host reaches a port of this host; `None` if none has probed it, or nothing listens.
 pub fn is_port_reachable(endpoint: SocketAddr, me: &str, reports: &[ReachReport]) -> Option<bool> {
-    let tried =
-        |others: bool| reports.iter().filter(move |t| (t.host != me) == others).filter_map(|t| t.tried.get(&endpoint));
-    let listens = tried(false).any(|open| *open);
-    let others: Vec<_> = tried(true).collect();
+    let probe_results = |others: bool| {
+        reports
+            .iter()
+            .filter(move |report| (report.host != me) == others)
+            .filter_map(|report| report.tried.get(&endpoint))
+    };
+    let listens = probe_results(false).any(|open| *open);
+    let others: Vec<_> = probe_results(true).collect();
     (listens && !others.is_empty()).then(|| others.into_iter().any(|open| *open))
 }
 
 /// How long a host yields a virtual IP at which no peer could reach it. Only the holder can be probed at that address,
-/// so the end of the fault cannot be observed. The period grows, so a fault on all hosts moves the address ever more
-/// rarely.
+/// so the end of the fault cannot be observed. The period grows exponentially, so a fault on all hosts moves the
+/// address less and less often.
 #[derive(Clone, Debug, Default)]
 pub struct VipBackoff {
     blocked_since: Option<Duration>,
@@ -100,7 +115,7 @@ pub struct VipBackoff {
 }
 
 impl VipBackoff {
-    /// Longer than a neighbour keeps sending to the former holder.
+    /// Longer than a neighbour's stale ARP entry keeps pointing to the former holder.
     const GRACE_PERIOD: Duration = Duration::from_secs(10);
     const FIRST_PERIOD: Duration = Duration::from_secs(120);
 
@@ -123,7 +138,7 @@ pub struct CandidacyTracker {
     /// When the contrary evidence began, and whether it favours `Eligible`.
     pending_change: Option<(Duration, bool)>,
     pub backoff: VipBackoff,
-    /// It holds the address, and was its only holder at some time since it took it.
+    /// This host holds the address, and has been its only holder at some time since it took it.
     pub incumbent: bool,
     yielded_for_stalls: bool,
 }
@@ -154,8 +169,8 @@ impl CandidacyTracker {
         (self.candidacy, self.pending_change) = (Candidacy::Yields(host), None);
     }
 
-    /// Yields while one of its units stalls and there is a `successor`, and returns whether it does. It becomes
-    /// eligible again at once, because the successor may have begun to stall at the same time.
+    /// Yields while a local unit stalls and there is a `successor`, and returns whether this host yields. Afterwards it
+    /// is eligible immediately, because the successor may have begun to stall too.
     pub fn avoid_stalls(&mut self, successor: Option<String>) -> bool {
         let yielded = std::mem::replace(&mut self.yielded_for_stalls, successor.is_some());
         match successor {
@@ -166,7 +181,7 @@ impl CandidacyTracker {
         self.yielded_for_stalls
     }
 
-    /// A host that joins another holder does not become the incumbent, and neither does one that receives no reports.
+    /// A host does not become the incumbent while another host holds the address too, or while it receives no reports.
     pub fn track_incumbency(&mut self, election: &str, me: &str, reports: &[ReachReport]) {
         let holders: Vec<_> =
             reports.iter().filter(|it| it.leads.contains(election)).map(|it| it.host.as_str()).collect();
@@ -184,7 +199,7 @@ impl CandidacyTracker {
                 self.candidacy = Candidacy::Isolated;
                 None
             }
-            // A standby stays eligible: the last probe of a dying holder must not delay the failover.
+            // A standby stays eligible: the last probe of a failing holder must not delay the failover.
             (_, Evidence::ServedElsewhere) => None,
             (Candidacy::Yields(_), Evidence::YieldTo(host)) => {
                 self.candidacy = Candidacy::Yields(host);

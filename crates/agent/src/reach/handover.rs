@@ -1,4 +1,4 @@
-//! Decides when a Galera writer whose rows may differ hands its role to an intact member. No I/O.
+//! Decides when a Galera writer whose data may have diverged hands its role to an intact member. No I/O.
 
 use std::time::Duration;
 
@@ -32,7 +32,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_handover_completes_and_is_not_repeated_at_once() {
+    fn a_handover_is_not_retried_before_the_retry_interval() {
         let mut handover = Handover::default();
         for (seconds, available, expected, case) in [
             (0, None, None, "no intact member is available"),

@@ -27,18 +27,18 @@ use crate::board::{Answer, Board, DATABASE};
 use crate::candidacy::{Candidacy, ElectionGroupState, isolation_note};
 use crate::{Error, client, worker};
 
-/// The name of the election of the writer or primary.
+/// The name of the election for the Galera writer or the primary.
 pub const WRITER: &str = "writer";
 
 const ROUND_INTERVAL: Duration = Duration::from_secs(1);
 /// The interval while the candidacy of any election is unknown, because this host cannot serve that election until then.
 const STARTUP_ROUND_INTERVAL: Duration = Duration::from_millis(250);
-/// For all probes of a round, which run in parallel.
+/// Shared by all probes of a round, which run in parallel.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
-/// The slowest of the local probes that are consulted run every 1.5 s.
+/// The maximum age of a local probe result. The slowest of those probes run every 1.5 s.
 const MAX_REPORT_AGE: Duration = Duration::from_secs(5);
 
-/// Starts probing and reporting, if this host takes part.
+/// Starts probing and reporting, if reachability checks are configured.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     let Some(reach) = config.reach.clone() else { return Ok(()) };
     let mut monitor = Monitor {
@@ -58,14 +58,14 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     board.set_elections(monitor.election_states());
     worker::start("reach", move || {
         loop {
-            let begun = Instant::now();
+            let started = Instant::now();
             monitor.round();
-            let each = if monitor.candidacies.iter().any(|(r, _)| r.candidacy == Candidacy::Unknown) {
+            let interval = if monitor.candidacies.iter().any(|(r, _)| r.candidacy == Candidacy::Unknown) {
                 STARTUP_ROUND_INTERVAL
             } else {
                 ROUND_INTERVAL
             };
-            std::thread::sleep(each.saturating_sub(begun.elapsed()));
+            std::thread::sleep(interval.saturating_sub(started.elapsed()));
         }
     })
 }
@@ -73,7 +73,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
 /// A published port, as it is seen from this host.
 struct PortStatus {
     name: String,
-    /// This host has the address.
+    /// This host holds the port's virtual IP.
     held: bool,
     open: bool,
 }
@@ -88,11 +88,12 @@ struct Monitor {
     endpoints: BTreeSet<SocketAddr>,
     reach: Reach,
     board: Arc<Board>,
-    /// The list by which all candidates decide in this round. Reports are not authenticated, so it stays off the board.
+    /// The maintenance list that all candidates use in this round. It comes from unauthenticated reports, so it is not
+    /// published on the board.
     maintenance: Maintenance,
     /// This host was in maintenance or impaired in the previous round.
     was_withdrawn: bool,
-    /// By election, in the current round.
+    /// This host's degradations in the current round, by election.
     handicaps: BTreeMap<String, Degradation>,
     handover: Handover,
 }
@@ -100,32 +101,33 @@ struct Monitor {
 impl Monitor {
     fn round(&mut self) {
         self.handicaps = self.find_handicaps();
-        let mut tried = net::probe_ports(&self.endpoints, PROBE_TIMEOUT);
-        tried.retain(|endpoint, open| *open || !self.board.links.is_cut_off_from(endpoint.ip()));
-        let own = self.build_report(tried);
+        let mut probe_results = net::probe_ports(&self.endpoints, PROBE_TIMEOUT);
+        probe_results.retain(|endpoint, open| *open || !self.board.links.is_cut_off_from(endpoint.ip()));
+        let own_report = self.build_report(probe_results);
         // Even a sole candidate needs the reports, because other hosts may know that its address has moved.
-        let contested =
+        let needs_reports =
             self.candidacies.iter().any(|(_, election)| election.candidates.len() > 1 || election.address.is_some());
-        let mut reports = if contested { self.fetch_reports(&own) } else { vec![] };
-        reports.push(own.clone());
+        let mut reports = if needs_reports { self.fetch_reports(&own_report) } else { vec![] };
+        reports.push(own_report.clone());
         let now = clock::now();
-        let outdated = |election: &ElectionGroup| evaluation::outdated(election, &self.me, own.generation, &reports);
+        let outdated =
+            |election: &ElectionGroup| evaluation::outdated(election, &self.me, own_report.generation, &reports);
         self.outdated =
             Some(self.candidacies.iter().filter_map(|(_, c)| Some((c.name.clone(), outdated(c)?))).collect());
         // The newest list wins, because this host may have missed changes while it was offline.
-        let known = Maintenance::latest(reports.iter().map(|t| t.maintenance.clone()));
-        let in_maintenance: BTreeSet<String> = known.hosts.iter().map(|m| m.host.clone()).collect();
-        self.maintenance = known;
+        let newest_list = Maintenance::latest(reports.iter().map(|report| report.maintenance.clone()));
+        let in_maintenance: BTreeSet<String> = newest_list.hosts.iter().map(|m| m.host.clone()).collect();
+        self.maintenance = newest_list;
         let is_in_maintenance = in_maintenance.contains(&self.me);
         let withdraws = is_in_maintenance || self.board.network.is_impaired();
-        let returns = std::mem::replace(&mut self.was_withdrawn, withdraws) && !withdraws;
+        let has_recovered = std::mem::replace(&mut self.was_withdrawn, withdraws) && !withdraws;
         let successors = self.connected_successors(&reports);
         for (tracker, election) in &mut self.candidacies {
-            if returns {
+            if has_recovered {
                 tracker.stop_yielding();
             }
             tracker.track_incumbency(&election.name, &self.me, &reports);
-            // It may hold the address only because its service link is down.
+            // This host may have claimed the address only because its service link is down.
             tracker.incumbent &= election.address.is_some_and(|address| !self.board.links.is_cut_off_from(address));
             if let Some(healthy) = self.board.network.successors(&election.name).into_iter().next() {
                 tracker.yield_to(healthy);
@@ -137,10 +139,11 @@ impl Monitor {
                 continue;
             }
             let held = election.address.or(self.primary_vip).filter(|address| host_system::probes::holds(*address));
-            let shut = held.is_some_and(|address| blocked_vip::is_vip_blocked(election, address, &self.me, &reports));
+            let is_blocked =
+                held.is_some_and(|address| blocked_vip::is_vip_blocked(election, address, &self.me, &reports));
             let backoff_successor = tracker
                 .backoff
-                .observe(shut, now)
+                .observe(is_blocked, now)
                 .then(|| blocked_vip::find_successor(election, &self.me, &reports))
                 .flatten();
             let connected = successors.first().filter(|_| election.name == WRITER).cloned().map(Evidence::YieldTo);
@@ -152,26 +155,26 @@ impl Monitor {
             );
         }
         self.board.links.set_successors(successors);
-        self.handover.update(self.intact_successor(&own, &reports), now);
+        self.handover.update(self.intact_successor(&own_report, &reports), now);
         self.board.set_elections(self.election_states());
-        let port_statuses = self.port_statuses(&own, &reports);
-        let shut = port_statuses.iter().filter(|p| p.held && !p.open).map(|p| p.name.clone()).collect();
+        let port_statuses = self.port_statuses(&own_report, &reports);
+        let blocked_ports = port_statuses.iter().filter(|p| p.held && !p.open).map(|p| p.name.clone()).collect();
         // `yields` and `maintenance` must come from the same round. Otherwise a host that has just left maintenance
         // would appear unreachable.
         let (yields, maintenance) = (self.yields().collect(), self.maintenance.clone());
         self.board.set_reach_report(ReachReport {
-            shut,
+            shut: blocked_ports,
             yields,
             maintenance,
             handicaps: self.handicaps.clone(),
-            ..own
+            ..own_report
         });
         self.board.publish("reach", self.answer(&port_statuses));
     }
 
     fn find_handicaps(&self) -> BTreeMap<String, Degradation> {
         let stalling = json_file::read::<Stalling>(STALLING).filter(|it| clock::now() < it.until).unwrap_or_default();
-        let of = |election: &ElectionGroup| {
+        let degradation_of = |election: &ElectionGroup| {
             let unit = stalling
                 .units
                 .iter()
@@ -179,7 +182,10 @@ impl Monitor {
             let impaired = self.board.network.is_impaired().then_some(Degradation::ImpairedNetwork);
             impaired.or(unit.cloned().map(Degradation::Stalling))
         };
-        self.candidacies.iter().filter_map(|(_, election)| Some((election.name.clone(), of(election)?))).collect()
+        self.candidacies
+            .iter()
+            .filter_map(|(_, election)| Some((election.name.clone(), degradation_of(election)?)))
+            .collect()
     }
 
     /// If this host has lost the link for the primary's virtual IP, the members that could hold it.
@@ -189,10 +195,10 @@ impl Monitor {
         fit.map(|report| report.host.clone()).collect()
     }
 
-    /// If this host is a diverged writer, an intact member that clients can reach as well. It may be a drained one.
-    fn intact_successor(&self, own: &ReachReport, reports: &[ReachReport]) -> Option<String> {
+    /// If this host is a diverged writer, an intact member that is equally reachable, even if it is drained.
+    fn intact_successor(&self, own_report: &ReachReport, reports: &[ReachReport]) -> Option<String> {
         let (_, election) = self.candidacies.iter().find(|(_, election)| election.name == WRITER)?;
-        if !own.leads.contains(WRITER) || !self.board.galera().doubtful {
+        if !own_report.leads.contains(WRITER) || !self.board.galera().doubtful {
             return None;
         }
         match evaluate(election, &self.me, reports, &BTreeSet::from([self.me.clone()])) {
@@ -203,29 +209,30 @@ impl Monitor {
 
     /// Whether clients can reach the published ports. A host always reaches an address that it holds, even if a
     /// firewall blocks others, so the peers' reports decide for those.
-    fn port_statuses(&self, own: &ReachReport, reports: &[ReachReport]) -> Vec<PortStatus> {
-        let endpoint = |place: &PublishedAddress| {
-            let election = self.candidacies.iter().map(|(_, c)| c).find(|c| c.address == Some(place.address.ip()))?;
-            let mine = election.candidates.iter().find(|c| c.host == self.me)?;
-            mine.doors.iter().find(|d| d.port() == place.address.port()).copied()
+    fn port_statuses(&self, own_report: &ReachReport, reports: &[ReachReport]) -> Vec<PortStatus> {
+        let endpoint = |published: &PublishedAddress| {
+            let election =
+                self.candidacies.iter().map(|(_, c)| c).find(|c| c.address == Some(published.address.ip()))?;
+            let own_candidate = election.candidates.iter().find(|c| c.host == self.me)?;
+            own_candidate.doors.iter().find(|d| d.port() == published.address.port()).copied()
         };
-        let found = |place: &PublishedAddress| {
-            let held = host_system::probes::holds(place.address.ip());
+        let status_of = |published: &PublishedAddress| {
+            let held = host_system::probes::holds(published.address.ip());
             let open = if held {
-                evaluation::is_port_reachable(endpoint(place)?, &self.me, reports)?
+                evaluation::is_port_reachable(endpoint(published)?, &self.me, reports)?
             } else {
-                own.tried.get(&place.address) == Some(&true)
+                own_report.tried.get(&published.address) == Some(&true)
             };
-            Some(PortStatus { name: place.name.clone(), held, open })
+            Some(PortStatus { name: published.name.clone(), held, open })
         };
-        self.reach.published.iter().filter_map(found).collect()
+        self.reach.published.iter().filter_map(status_of).collect()
     }
 
     fn build_report(&self, tried: BTreeMap<SocketAddr, bool>) -> ReachReport {
         let yields: BTreeMap<String, String> = self.yields().collect();
         let outdated = self.outdated.clone().unwrap_or_default();
-        let left = |c: &ElectionGroup| yields.contains_key(&c.name) || outdated.contains_key(&c.name);
-        let fit = self.candidacies.iter().map(|(_, c)| c).filter(|c| !left(c) && self.is_fit(c));
+        let has_withdrawn = |c: &ElectionGroup| yields.contains_key(&c.name) || outdated.contains_key(&c.name);
+        let fit = self.candidacies.iter().map(|(_, c)| c).filter(|c| !has_withdrawn(c) && self.is_fit(c));
         let fit = fit.map(|c| c.name.clone()).collect();
         let holders = |c: &ElectionGroup| c.candidates.iter().map(|c| c.host.clone()).collect();
         let addresses = self.reach.choices.iter().filter_map(|c| Some((c.address?, holders(c)))).collect();
@@ -248,10 +255,9 @@ impl Monitor {
         }
     }
 
-    /// The elections that this host currently holds.
     fn leads(&self) -> BTreeSet<String> {
-        let writes = || self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok);
-        let leads = |election: &&ElectionGroup| election.address.map_or_else(writes, host_system::probes::holds);
+        let is_writer = || self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok);
+        let leads = |election: &&ElectionGroup| election.address.map_or_else(is_writer, host_system::probes::holds);
         self.candidacies
             .iter()
             .map(|(_, election)| election)
@@ -269,12 +275,12 @@ impl Monitor {
 
     /// Whether this host could serve an election: its service is healthy, and it can take the address.
     fn is_fit(&self, election: &ElectionGroup) -> bool {
-        let is_healthy = |name: &str, of: &dyn Fn(&ProbeReport) -> bool| {
+        let is_healthy = |name: &str, matches_probe: &dyn Fn(&ProbeReport) -> bool| {
             let reports = self.board.reports(name, MAX_REPORT_AGE);
-            let mut mine = reports.iter().filter(|r| of(r)).peekable();
-            mine.peek().is_some() && mine.all(|r| r.ok)
+            let mut matching = reports.iter().filter(|r| matches_probe(r)).peekable();
+            matching.peek().is_some() && matching.all(|r| r.ok)
         };
-        // A drained member with the right rows is a better writer than one whose rows may differ.
+        // A drained member with intact data is a better writer than a member that may have diverged.
         let galera = self.board.galera();
         let is_excluded = election.name == WRITER && (galera.doubtful || galera.read_only);
         is_healthy(&election.verdict, &|_| true)
@@ -288,8 +294,8 @@ impl Monitor {
     }
 
     /// Fetches the other agents' reports. Agents that were unreachable in this round's probes are skipped.
-    fn fetch_reports(&self, own: &ReachReport) -> Vec<ReachReport> {
-        let is_reachable = |w: &&Witness| w.host != self.me && own.tried.get(&w.agent) == Some(&true);
+    fn fetch_reports(&self, own_report: &ReachReport) -> Vec<ReachReport> {
+        let is_reachable = |w: &&Witness| w.host != self.me && own_report.tried.get(&w.agent) == Some(&true);
         let fetch = |witness: &Witness| match client::get(witness.agent, "/reach") {
             Ok((200, body)) => serde_json::from_str(&body).ok(),
             _ => None,

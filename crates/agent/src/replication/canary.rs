@@ -11,11 +11,11 @@ use crate::board::Board;
 use crate::{Error, worker};
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
-/// The shortest pause, which is also how soon a new primary begins.
+/// The minimum pause between heartbeats. A new primary sends its first one within this time.
 const MIN_PAUSE: Duration = Duration::from_millis(100);
 /// A slower write counts as failed.
 const WRITE_TIME_LIMIT: Duration = Duration::from_millis(1500);
-/// A lock wait times out after a second. A heartbeat that takes this long waits for something else.
+/// A lock wait times out after a second. A heartbeat that takes this long is not waiting for a lock.
 const LOCK_WAIT_LIMIT: Duration = Duration::from_secs(3);
 /// How often the agents' tables and accounts are reconciled, because hosts can be added.
 const PROVISION_INTERVAL: Duration = Duration::from_secs(60);
@@ -23,9 +23,8 @@ const PROVISION_INTERVAL: Duration = Duration::from_secs(60);
 /// The state of the heartbeat writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Canary {
-    /// When heartbeats were enabled, or when the last one committed.
+    /// When the last heartbeat committed, or else when heartbeats were enabled; `None` while they are disabled.
     active: Option<Duration>,
-    /// When the write in progress began.
     began: Option<Duration>,
     last: Option<Beat>,
 }
@@ -37,7 +36,6 @@ impl Canary {
         }
     }
 
-    /// When the last heartbeat committed, or else when they began.
     pub fn committed(&self) -> Option<Duration> {
         self.active
     }
@@ -73,15 +71,15 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
         let (mut session, mut provisioned) = (None, None::<Instant>);
         loop {
             std::thread::sleep(MIN_PAUSE);
-            let since = Instant::now();
+            let started = Instant::now();
             if lock(&canary).active.is_none() {
                 (session, provisioned) = (None, None);
                 continue;
             }
             if provisioned.is_none_or(|at| at.elapsed() > PROVISION_INTERVAL) {
-                provisioned = Some(since);
-                if let Err(trouble) = ensure_accounts(&site) {
-                    tracing::warn!(%trouble, "cannot create the agent's database tables and accounts");
+                provisioned = Some(started);
+                if let Err(error) = ensure_accounts(&site) {
+                    tracing::warn!(trouble = %error, "cannot create the agent's database tables and accounts");
                 }
                 // This host may have stopped being the primary meanwhile.
                 continue;
@@ -101,7 +99,7 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
             }
             (state.began, state.last) = (None, state.active.and(Some(outcome)));
             drop(state);
-            std::thread::sleep(HEARTBEAT_INTERVAL.saturating_sub(since.elapsed() + MIN_PAUSE));
+            std::thread::sleep(HEARTBEAT_INTERVAL.saturating_sub(started.elapsed() + MIN_PAUSE));
         }
     })
 }
@@ -115,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_hung_write_counts_as_failed() {
+    fn a_hung_heartbeat_write_is_reported_as_failed() {
         let mut canary = Canary::default();
         let at = Duration::from_millis;
         assert_eq!(canary.can_commit(at(0)), None);
@@ -134,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_that_freezes_under_a_lock_is_no_longer_excused() {
+    fn a_heartbeat_beyond_the_lock_wait_limit_is_not_treated_as_a_lock_wait() {
         let canary = Canary { active: Some(Duration::ZERO), began: Some(Duration::ZERO), last: Some(Beat::Locked) };
         assert_eq!([1, 4].map(|seconds| canary.waits_for_lock(Duration::from_secs(seconds))), [true, false]);
     }

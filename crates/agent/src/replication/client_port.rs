@@ -40,9 +40,9 @@ pub enum Command {
 /// This host's client port.
 pub struct ClientPort {
     pub gate: Gate,
-    /// The endpoint's address, and while it moves the former one.
+    /// The endpoint's virtual IP, and the previous one during an address change.
     pub vips: Vec<Vip>,
-    /// For each of them that is on a service network, the host's address there.
+    /// Maps each virtual IP on a service network to this host's address on that network.
     pub service_addresses: BTreeMap<IpAddr, IpAddr>,
     pub site: Site,
     pub inbox: Inbox,
@@ -50,11 +50,10 @@ pub struct ClientPort {
 
 #[derive(Default)]
 struct State {
-    /// When the address was taken, and how often it was announced since.
+    /// When the virtual IP was acquired, and how many times it has been announced since.
     held: Option<(Duration, usize)>,
-    /// When the address was last announced.
     announced: Duration,
-    /// The interface that each address was last put on.
+    /// The interface that each address was last assigned to.
     interfaces: BTreeMap<IpAddr, String>,
     /// The replicas that still have to be admitted through the gate.
     pending_admission: Option<BTreeSet<String>>,
@@ -102,14 +101,14 @@ impl ClientPort {
         }
     }
 
-    /// Opens the gate with `how`, and returns whether clients have access now.
-    fn open_gate(&self, how: impl Fn(&Gate) -> Result<bool, host_system::Error>, state: &mut State) -> bool {
+    /// Opens the gate with `open`, and returns whether clients have access now.
+    fn open_gate(&self, open: impl Fn(&Gate) -> Result<bool, host_system::Error>, state: &mut State) -> bool {
         state.close_failed = false;
-        let done = how(&self.gate).or_else(|error| {
+        let result = open(&self.gate).or_else(|error| {
             self.rebuild_rules(&error, state)?;
-            how(&self.gate)
+            open(&self.gate)
         });
-        match done {
+        match result {
             Ok(true) => return true,
             Ok(false) => tracing::warn!("the lease expired before client access was enabled"),
             Err(error) => tracing::error!(%error, "cannot enable client access to the database"),
@@ -118,9 +117,9 @@ impl ClientPort {
     }
 
     fn placed_vips(&self) -> impl Iterator<Item = Vip> {
-        let own =
+        let host_address =
             |vip: &Vip| self.service_addresses.get(&vip.address).or(self.site.addresses.get(&self.site.me)).copied();
-        self.vips.iter().map(move |vip| vip.on_current_interface(own(vip)))
+        self.vips.iter().map(move |vip| vip.on_current_interface(host_address(vip)))
     }
 
     fn open(&self, until: Duration, state: &mut State) {
@@ -147,8 +146,8 @@ impl ClientPort {
         }
     }
 
-    /// Another program may have flushed the nftables ruleset to load its own. The replicas that were admitted are
-    /// admitted again, and all other hosts are blocked.
+    /// Another tool may have flushed the nftables ruleset to load its own. The replicas that were admitted are admitted
+    /// again, and all other hosts are blocked.
     fn rebuild_rules(&self, error: &host_system::Error, state: &mut State) -> Result<(), host_system::Error> {
         tracing::warn!(%error, "rebuilding the database's nftables rules");
         self.gate.prepare()?;
@@ -204,7 +203,6 @@ impl State {
             && now >= self.announced + REFRESH_INTERVAL
     }
 
-    /// The time until the next retry or announcement.
     fn next(&self, now: Duration) -> Duration {
         if self.pending_admission.is_some() || self.close_failed {
             return RETRY_INTERVAL;
@@ -220,7 +218,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn timed_announcements_end_after_a_few_seconds() {
+    fn scheduled_vip_announcements_end_after_a_few_seconds() {
         let state = |times| State { held: Some((Duration::from_secs(10), times)), ..State::default() };
         let next = |times, ms| state(times).next(Duration::from_millis(ms)).as_millis();
         assert_eq!(next(1, 10_050), 150);
@@ -230,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_held_address_is_announced_again() {
+    fn vip_announcements_are_refreshed_only_while_the_vip_is_held() {
         let announced = Duration::from_secs(14);
         let state = State { held: Some((Duration::from_secs(10), 6)), announced, ..State::default() };
         assert!(!state.needs_refresh(announced + REFRESH_INTERVAL / 2));

@@ -18,7 +18,6 @@ use crate::{Error, worker};
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// The pause after a transfer or a failed attempt, so that the leadership does not flap.
 const TRANSFER_COOLDOWN: Duration = Duration::from_secs(10);
-/// For one member's reply.
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
 /// etcd itself gives up on a transfer after several seconds.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(6);
@@ -28,22 +27,22 @@ pub type SettledSince = Arc<Mutex<Option<Duration>>>;
 
 /// Starts monitoring, if this host has an etcd member.
 pub fn start(access: Access, site: &Site, settled: SettledSince, board: Arc<Board>) -> Result<(), Error> {
-    let own = site.addresses.get(&site.me).copied();
-    let Some(own_index) = access.endpoints.iter().position(|e| Some(e.ip()) == own) else { return Ok(()) };
+    let own_address = site.addresses.get(&site.me).copied();
+    let Some(own_index) = access.endpoints.iter().position(|e| Some(e.ip()) == own_address) else { return Ok(()) };
     let databases: Vec<IpAddr> = site.addresses.values().copied().collect();
     worker::start("etcd-lead", move || {
-        let mut member = Members { access, own_index, databases, own: None };
+        let mut members = Members { access, own_index, databases, own: None };
         loop {
             std::thread::sleep(POLL_INTERVAL);
             let since = *settled.lock().unwrap_or_else(PoisonError::into_inner);
             let Some(since) = since else { continue };
             let mut avoided = board.impaired_hosts();
             avoided.extend(board.maintenance().hosts.into_iter().map(|maintained| maintained.host));
-            match member.transfer_if_needed(clock::now().saturating_sub(since), &avoided) {
+            match members.transfer_if_needed(clock::now().saturating_sub(since), &avoided) {
                 Ok(false) => {}
                 Ok(true) => std::thread::sleep(TRANSFER_COOLDOWN),
-                Err(trouble) => {
-                    tracing::warn!(%trouble, "cannot transfer etcd leadership");
+                Err(error) => {
+                    tracing::warn!(trouble = %error, "cannot transfer etcd leadership");
                     std::thread::sleep(TRANSFER_COOLDOWN);
                 }
             }
@@ -68,9 +67,10 @@ impl Members {
             None => self.client(endpoint)?,
         };
         // An unresponsive member soon loses the leadership anyway.
-        let Ok(own) = self.query(&client, endpoint) else { return Ok(false) };
-        let others = if own.leader == own.id { self.others(&avoided_members(&client, avoided)?) } else { vec![] };
-        let Some(to) = successor(Some(primary_for), &own, &others) else {
+        let Ok(own_status) = self.query(&client, endpoint) else { return Ok(false) };
+        let others =
+            if own_status.leader == own_status.id { self.others(&avoided_members(&client, avoided)?) } else { vec![] };
+        let Some(to) = successor(Some(primary_for), &own_status, &others) else {
             self.own = Some(client);
             return Ok(false);
         };
@@ -80,8 +80,8 @@ impl Members {
     }
 
     fn others(&self, avoided_ids: &[String]) -> Vec<Option<EtcdMemberStatus>> {
-        let elsewhere = self.access.endpoints.iter().enumerate().filter(|(index, _)| *index != self.own_index);
-        let others = elsewhere.map(|(_, e)| self.client(*e).and_then(|client| self.query(&client, *e)).ok());
+        let other_endpoints = self.access.endpoints.iter().enumerate().filter(|(index, _)| *index != self.own_index);
+        let others = other_endpoints.map(|(_, e)| self.client(*e).and_then(|client| self.query(&client, *e)).ok());
         others
             .map(|other| other.map(|other| EtcdMemberStatus { avoided: avoided_ids.contains(&other.id), ..other }))
             .collect()

@@ -1,4 +1,4 @@
-//! The protocol's thread: events in, actions out, a heartbeat to systemd.
+//! The failover protocol's thread. It receives events, dispatches actions and notifies systemd's watchdog.
 
 use std::collections::BTreeSet;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, SyncSender, channel};
@@ -36,7 +36,6 @@ const PUBLISH_INTERVAL: Duration = Duration::from_millis(200);
 /// The minimum time between two automatic switchover attempts.
 const SWITCHOVER_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The dependencies of a [`Driver`].
 pub struct Dependencies<'p> {
     pub config: &'p Replication,
     pub site: Site,
@@ -45,7 +44,7 @@ pub struct Dependencies<'p> {
     pub board: &'p Arc<Board>,
 }
 
-/// Runs this host's protocol state machine, and dispatches its actions to the lanes.
+/// Runs this host's protocol state machine, and dispatches its actions to the executors.
 pub struct Driver {
     node: Node,
     me: String,
@@ -70,7 +69,6 @@ pub struct Driver {
     last_watchdog_ping: Duration,
     published: Duration,
     last_switchover: Duration,
-    /// The hosts in maintenance.
     in_maintenance: BTreeSet<String>,
     node_state: NodeState,
     settled: SettledSince,
@@ -79,34 +77,39 @@ pub struct Driver {
 }
 
 impl Driver {
-    /// Starts all lanes.
+    /// Starts all executors and polling threads.
     pub fn start(dependencies: Dependencies<'_>, node: Node, held: Option<HeldLease>) -> Result<Self, Error> {
         let Dependencies { config, site, gate, inbox, board } = dependencies;
         let canary = Arc::new(Mutex::new(Canary::default()));
-        let (etcd_pace, etcd_wakeups) = Pace::new(node.etcd_read_interval());
-        let (probe_pace, probe_wakeups) = Pace::new(node.probe_interval());
+        let (etcd_timer, etcd_wakeups) = Pace::new(node.etcd_read_interval());
+        let (probe_timer, probe_wakeups) = Pace::new(node.probe_interval());
         let (client_port, commands) = channel();
-        let lane = client_port::ClientPort {
+        let port_controller = client_port::ClientPort {
             gate,
             vips: super::vips(config),
             service_addresses: config.service_addresses.clone(),
             site: site.clone(),
             inbox: inbox.clone(),
         };
-        worker::start("door", move || lane.run(&commands))?;
+        worker::start("door", move || port_controller.run(&commands))?;
         // The etcd clients share their endpoint order, so a claim does not wait for a member that a read has already
         // found unreachable.
         let endpoint_order = board.network.etcd_endpoints();
-        let store = store_lane(config, &endpoint_order, &inbox, &etcd_pace)?;
+        let store = store_lane(config, &endpoint_order, &inbox, &etcd_timer)?;
         let renewals = renewal_lane(config, &endpoint_order, &inbox)?;
         let reports = report_lane(config, &endpoint_order, &inbox)?;
         let peers = failsafe::start(site.clone(), inbox.clone())?;
         let tasks = super::tasks(config, site.clone(), gate);
         let inspector = Inspector::new(site.clone(), tasks.settings);
-        let tasks = task_lane(tasks, &inbox, &probe_pace)?;
-        watch::store(Store::new(config.etcd.clone(), &endpoint_order), inbox.clone(), etcd_pace.clone(), etcd_wakeups)?;
-        watch::server(site.clone(), inspector, Arc::clone(&canary), inbox.clone(), probe_pace.clone(), probe_wakeups)?;
-        watch::process(&site, probe_pace.clone())?;
+        let tasks = task_lane(tasks, &inbox, &probe_timer)?;
+        watch::store(
+            Store::new(config.etcd.clone(), &endpoint_order),
+            inbox.clone(),
+            etcd_timer.clone(),
+            etcd_wakeups,
+        )?;
+        watch::server(site.clone(), inspector, Arc::clone(&canary), inbox.clone(), probe_timer.clone(), probe_wakeups)?;
+        watch::process(&site, probe_timer.clone())?;
         if config.vip.is_none() {
             watch::orphans()?;
         }
@@ -140,8 +143,8 @@ impl Driver {
             gate,
             notices: Notices::default(),
             impaired: BTreeSet::new(),
-            etcd_pace,
-            probe_pace,
+            etcd_pace: etcd_timer,
+            probe_pace: probe_timer,
             last_watchdog_ping: Duration::ZERO,
             published: Duration::ZERO,
             last_switchover: Duration::ZERO,
@@ -177,7 +180,7 @@ impl Driver {
             }
             Input::Claimed { event, lease } => {
                 if let Event::Claimed { stored: failover::WriteOutcome::Done(epoch), sent } = &event {
-                    // The lease's terms are placeholders until the protocol sends them with `Action::Keep`.
+                    // The lease's terms are placeholders until the protocol sends them with `Action::PersistLease`.
                     self.held = Some(HeldLease {
                         lease: failover::Lease { epoch: *epoch, until: *sent, opened: false, pinned: false },
                         id: lease,
@@ -207,15 +210,15 @@ impl Driver {
                 self.observations.blocked = blocked;
                 let as_of = if let Event::ServerFacts { as_of, .. } = &event { Some(*as_of) } else { None };
                 self.step(event);
-                if let Some(Server::Up(up)) = self.node.local().map(|local| &local.server) {
-                    self.observations.record_applied(&up.written, halted);
+                if let Some(Server::Up(status)) = self.node.local().map(|local| &local.server) {
+                    self.observations.record_applied(&status.written, halted);
                 }
                 if let (Some(as_of), Some(replication_state)) = (as_of, status::replication_state(&self.node, lag)) {
                     self.observations.record_positions(as_of, status::positions(&self.node));
                     self.observations.record_probe(as_of, replication_state, lag);
                 }
             }
-            Input::Confirm(answer) => drop(answer.try_send(failsafe::promise(&mut self.node))),
+            Input::Confirm(reply_tx) => drop(reply_tx.try_send(failsafe::promise(&mut self.node))),
             Input::Request { request, reply } => {
                 let response = self.handle_request(request);
                 // The client may have timed out.
@@ -233,7 +236,7 @@ impl Driver {
 
     fn execute(&mut self, action: Action) {
         tracing::debug!(?action, "executing an action");
-        // Send errors are ignored, because a lane that panics aborts the process.
+        // Send errors are ignored, because an executor that panics aborts the process.
         match action {
             Action::OpenGate { until } => drop(self.client_port.send(client_port::Command::Open(until))),
             Action::OpenGateReadOnly { until } => drop(self.client_port.send(client_port::Command::Read(until))),
@@ -281,8 +284,8 @@ impl Driver {
     fn kill(&self) {
         let why = if let NodeState::Fencing { why } = self.node.state() { why } else { "server-silent" };
         let gate = self.gate;
-        let (unit, inbox, pace) = (self.unit.clone(), self.inbox.clone(), self.probe_pace.clone());
-        let killing = worker::start("kill", move || {
+        let (unit, inbox, timer) = (self.unit.clone(), self.inbox.clone(), self.probe_pace.clone());
+        let spawned = worker::start("kill", move || {
             if host_system::processes::runs(&unit) {
                 tracing::warn!(why, "killing the database server");
                 notices::server_killed(why);
@@ -293,13 +296,13 @@ impl Driver {
             if host_database::replication::has_had_primary() && why != "log-failed" {
                 host_system::processes::kill(&unit);
             } else {
-                // Stop it cleanly: it has the only copy of its data, and some tables may not survive a crash.
+                // Stop the server cleanly: it has the only copy of its data, and some tables may not survive a crash.
                 host_system::processes::stop(&unit);
             }
             inbox.event(Event::Killed);
-            pace.wake();
+            timer.wake();
         });
-        if let Err(error) = killing {
+        if let Err(error) = spawned {
             tracing::error!(%error, "cannot start a thread to kill the database server");
             host_system::processes::kill(&self.unit);
             self.inbox.event(Event::Killed);
@@ -307,8 +310,8 @@ impl Driver {
     }
 
     fn handle_request(&mut self, request: AgentRequest) -> AgentReply {
-        let leads = !matches!(self.node.state(), NodeState::Starting | NodeState::Following { .. });
-        let order = match request {
+        let holds_lease = !matches!(self.node.state(), NodeState::Starting | NodeState::Following { .. });
+        let command = match request {
             AgentRequest::Status {} => {
                 let status = status::status(&self.node, &self.me, &self.observations, clock::now());
                 return AgentReply::Status(Box::new(self.verifier.add_to(status)));
@@ -330,15 +333,15 @@ impl Driver {
             AgentRequest::Switchover { .. } | AgentRequest::Pause {} | AgentRequest::Resume {} => {
                 return AgentReply::Refused(Note::new("database-not-primary").with("host", &self.me));
             }
-            AgentRequest::Force {} | AgentRequest::Rebuild {} if leads => {
+            AgentRequest::Force {} | AgentRequest::Rebuild {} if holds_lease => {
                 return AgentReply::Refused(Note::new(LEADS).with("host", &self.me));
             }
             AgentRequest::Rest {} => return self.prepare_to_stop(),
             AgentRequest::Force {} => OperatorCommand::Force,
             AgentRequest::Rebuild {} => OperatorCommand::Rebuild,
         };
-        tracing::warn!(?order, "received an operator command");
-        self.step(Event::Ordered(order));
+        tracing::warn!(order = ?command, "received an operator command");
+        self.step(Event::Ordered(command));
         AgentReply::Accepted
     }
 
@@ -357,11 +360,11 @@ impl Driver {
         self.node.view().and_then(EtcdFacts::current_record).is_some_and(|record| record.primary.host == self.me)
     }
 
-    /// Why another host should be the primary. The role only goes to one that has every acknowledged write.
+    /// The reason for an automatic switchover, if any. The new primary must have every acknowledged write.
     fn reason_to_hand_over(&self, now: Duration) -> Option<&'static str> {
-        // Without inodes it commits until the next log rotation. Without blocks it cannot complete a switchover.
-        let lacks_inodes =
-            |server: &Server| matches!(server, Server::Up(up) if up.out_of_space && up.canary == Some(true));
+        // Without free inodes, the server commits until the next log rotation. Without free blocks, it cannot complete
+        // a switchover.
+        let lacks_inodes = |server: &Server| matches!(server, Server::Up(status) if status.out_of_space && status.canary == Some(true));
         if self.board.yield_note(reach::WRITER).is_some() {
             Some("other hosts cannot reach this primary")
         } else {
@@ -383,7 +386,7 @@ impl Driver {
         *settled = since.map(|now| settled.unwrap_or(now));
     }
 
-    /// If this host's service link is down, a replica whose link works. The synchronous one takes over fastest.
+    /// If this host's service link is down, a replica whose link works. The synchronous replica takes over fastest.
     fn connected_successor(&self) -> Option<String> {
         let connected = self.board.links.successors();
         let record = self.node.view().and_then(EtcdFacts::current_record);
@@ -397,8 +400,8 @@ impl Driver {
     fn after_step(&mut self) {
         let now = clock::now();
         let node_state = self.node.state();
-        let same = std::mem::discriminant(&node_state) == std::mem::discriminant(&self.node_state);
-        if !same {
+        let is_same_variant = std::mem::discriminant(&node_state) == std::mem::discriminant(&self.node_state);
+        if !is_same_variant {
             tracing::info!(?node_state, "replication state changed");
         }
         let primary = matches!(node_state, NodeState::Primary { .. });

@@ -1,5 +1,5 @@
-//! Reconciles scheduled events. A writable primary restores them as the previous primary had them, and all other hosts
-//! turn them off.
+//! Reconciles scheduled events. A writable primary restores the states that they had on the previous primary, and all
+//! other hosts disable them.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -20,21 +20,21 @@ pub type WriterEpoch = Arc<Mutex<Option<u64>>>;
 /// `on_standby` runs instead of the reconciliation while this host has no such epoch.
 pub fn start(writer_epoch: WriterEpoch, on_standby: fn(&mut Session) -> Result<(), SessionError>) -> Result<(), Error> {
     worker::start("events", move || {
-        let (mut session, mut known): (Option<Session>, _) = (None, EventSyncState::default());
+        let (mut session, mut sync_state): (Option<Session>, _) = (None, EventSyncState::default());
         loop {
-            let since = Instant::now();
+            let started = Instant::now();
             let epoch = *writer_epoch.lock().unwrap_or_else(PoisonError::into_inner);
-            let done = Session::reuse_or_open(&mut session, SQL_TIMEOUT).and_then(|session| match epoch {
-                Some(epoch) => lead(session, epoch, &mut known),
+            let result = Session::reuse_or_open(&mut session, SQL_TIMEOUT).and_then(|session| match epoch {
+                Some(epoch) => lead(session, epoch, &mut sync_state),
                 None => on_standby(session),
             });
-            if let Err(trouble) = done {
+            if let Err(error) = result {
                 session = None;
                 if epoch.is_some() {
-                    tracing::warn!(%trouble, "cannot reconcile scheduled events");
+                    tracing::warn!(trouble = %error, "cannot reconcile scheduled events");
                 }
             }
-            std::thread::sleep(INTERVAL.saturating_sub(since.elapsed()).max(INTERVAL / 5));
+            std::thread::sleep(INTERVAL.saturating_sub(started.elapsed()).max(INTERVAL / 5));
         }
     })
 }

@@ -1,6 +1,8 @@
-//! Carries the confirmations with which a primary keeps serving without etcd.
+//! Exchanges the confirmations that let a primary keep serving while etcd is unavailable. A member that confirms
+//! promises not to take over for some time.
 //!
-//! Only the response is signed. A forged request binds a member that has lost etcd, and could not be promoted anyway.
+//! Only the response is signed. A forged request can obtain a promise only from a member that cannot reach etcd, and
+//! that member could not be promoted anyway.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -16,17 +18,17 @@ use super::{Inbox, Input};
 use crate::{Error, client, worker};
 
 pub const ROUTE: &str = "/failsafe";
-/// The end of this host's promise, on the clock of this boot.
+/// Stores the expiry of this host's promise, as a time since boot.
 const PROMISE_FILE: &str = "/run/quorate/database-promise.json";
 const REPLY_TIMEOUT: Duration = Duration::from_millis(400);
 
 static DRIVER: OnceLock<Inbox> = OnceLock::new();
 
-/// Answers a primary's request.
+/// Handles a primary's request for confirmation, and returns how long the confirmation is valid.
 pub fn confirm() -> Option<Duration> {
-    let (answer, answered) = sync_channel(1);
-    DRIVER.get()?.put(Input::Confirm(answer));
-    answered.recv_timeout(REPLY_TIMEOUT).ok()?
+    let (reply_tx, reply_rx) = sync_channel(1);
+    DRIVER.get()?.put(Input::Confirm(reply_tx));
+    reply_rx.recv_timeout(REPLY_TIMEOUT).ok()?
 }
 
 /// The promise of an earlier agent process.
@@ -39,7 +41,7 @@ pub(super) fn promise(node: &mut Node) -> Option<Duration> {
     json_file::publish(PROMISE_FILE, &node.promised_until()).ok().and(Some(valid_for))
 }
 
-/// Each message queries all other members in parallel.
+/// Starts the thread that requests confirmations from all other members in parallel, once per message that it receives.
 pub(super) fn start(site: Site, inbox: Inbox) -> Result<Sender<()>, Error> {
     let _ = DRIVER.set(inbox.clone());
     let (sender, requests) = channel();
@@ -48,11 +50,11 @@ pub(super) fn start(site: Site, inbox: Inbox) -> Result<Sender<()>, Error> {
             let sent = clock::now();
             let confirmed: BTreeMap<_, _> = std::thread::scope(|scope| {
                 let others = site.addresses.iter().filter(|(host, _)| **host != site.me);
-                let ask = |address| {
+                let spawn_request = |address| {
                     scope.spawn(move || client::get_signed(SocketAddr::new(address, wire::AGENT_PORT), ROUTE))
                 };
-                let asked: Vec<_> = others.map(|(host, address)| (host, ask(*address))).collect();
-                asked.into_iter().filter_map(|(host, answer)| Some((host.clone(), answer.join().ok()??))).collect()
+                let pending: Vec<_> = others.map(|(host, address)| (host, spawn_request(*address))).collect();
+                pending.into_iter().filter_map(|(host, handle)| Some((host.clone(), handle.join().ok()??))).collect()
             });
             inbox.event(Event::PeersAnswered { sent, confirmed });
         }

@@ -18,9 +18,9 @@ use super::watch::Pace;
 use super::{Inbox, Input, Replication};
 use crate::{Error, worker};
 
-/// Between two attempts to apply the durability setting.
+/// The retry interval for applying the durability setting.
 const RECONFIGURE_INTERVAL: Duration = Duration::from_secs(2);
-/// The protocol repeats some tasks as soon as they have failed.
+/// Prevents a busy loop, because the protocol retries some failed tasks immediately.
 const FAILURE_DELAY: Duration = Duration::from_millis(100);
 
 /// A change to the leader key or the record in etcd.
@@ -42,11 +42,11 @@ pub fn store_lane(
     config: &Replication,
     endpoint_order: &EndpointPreference,
     inbox: &Inbox,
-    etcd_pace: &Pace,
+    etcd_timer: &Pace,
 ) -> Result<Sender<StoreWork>, Error> {
     let (sender, work) = channel();
-    let (mut store, inbox, etcd_pace) =
-        (Store::new(config.etcd.clone(), endpoint_order), inbox.clone(), etcd_pace.clone());
+    let (mut store, inbox, etcd_timer) =
+        (Store::new(config.etcd.clone(), endpoint_order), inbox.clone(), etcd_timer.clone());
     let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
     worker::start("store", move || {
         while let Ok(work) = work.recv() {
@@ -58,8 +58,8 @@ pub fn store_lane(
                     let event = Event::Claimed { stored: claim.stored, sent };
                     inbox.put(Input::Claimed { event, lease: claim.lease });
                 }
-                StoreWork::Amend(amendment) => {
-                    let stored = store.amend(&amendment);
+                StoreWork::Amend(update) => {
+                    let stored = store.amend(&update);
                     inbox.event(Event::RecordUpdated(stored));
                 }
                 StoreWork::Release { epoch, lease } => {
@@ -71,7 +71,7 @@ pub fn store_lane(
                     inbox.event(Event::Released);
                 }
             }
-            etcd_pace.wake();
+            etcd_timer.wake();
         }
     })?;
     Ok(sender)
@@ -93,7 +93,7 @@ pub fn renewal_lane(
             match store.renew(id, limit) {
                 Ok(Duration::ZERO) => inbox.event(Event::NotRenewed { gone: true }),
                 Ok(granted) if granted >= ttl => inbox.event(Event::Renewed { sent }),
-                // The lease was granted for a faster timing, and would expire before this host fences itself.
+                // The lease was granted with a shorter TTL, and would expire before this host fences itself.
                 Ok(_) => match store.replace_lease(&me, epoch, ttl) {
                     Some(lease) => {
                         inbox.put(Input::LeaseReplaced { epoch, lease });
@@ -101,9 +101,9 @@ pub fn renewal_lane(
                     }
                     None => inbox.event(Event::NotRenewed { gone: false }),
                 },
-                Err(trouble) => {
-                    tracing::warn!(%trouble, "cannot renew the primary lease");
-                    inbox.event(Event::NotRenewed { gone: trouble.is_not_found() });
+                Err(error) => {
+                    tracing::warn!(trouble = %error, "cannot renew the primary lease");
+                    inbox.event(Event::NotRenewed { gone: error.is_not_found() });
                 }
             }
         }
@@ -128,15 +128,15 @@ pub fn report_lane(
     Ok(sender)
 }
 
-pub fn task_lane(work: Tasks, inbox: &Inbox, probe_pace: &Pace) -> Result<Sender<Task>, Error> {
+pub fn task_lane(runner: Tasks, inbox: &Inbox, probe_timer: &Pace) -> Result<Sender<Task>, Error> {
     let (sender, tasks) = channel::<Task>();
-    let (inbox, probe_pace) = (inbox.clone(), probe_pace.clone());
+    let (inbox, probe_timer) = (inbox.clone(), probe_timer.clone());
     worker::start("server", move || {
-        // On this lane, so that it cannot interleave with a task that changes the replica's role.
+        // This runs on the task thread, so that it cannot interleave with a task that changes the replica's role.
         let mut configured = false;
         loop {
             configured = configured
-                || work
+                || runner
                     .apply_durability()
                     .inspect_err(|error| tracing::warn!(%error, "cannot apply the durability setting yet"))
                     .is_ok();
@@ -145,18 +145,18 @@ pub fn task_lane(work: Tasks, inbox: &Inbox, probe_pace: &Pace) -> Result<Sender
                 Err(RecvTimeoutError::Timeout) => continue,
                 Err(RecvTimeoutError::Disconnected) => return,
             };
-            let (ended, error) = run_task(&task, |task| work.run(task));
+            let (ended, error) = run_task(&task, |task| runner.run(task));
             inbox.put(Input::TaskEnded { event: Event::TaskEnded { task, ended }, error });
-            probe_pace.wake();
+            probe_timer.wake();
         }
     })?;
     Ok(sender)
 }
 
 fn run_task(task: &Task, run: impl FnOnce(&Task) -> Result<(), host_system::Error>) -> (TaskOutcome, Option<Note>) {
-    let since = clock::now();
+    let started = clock::now();
     let result = run(task);
-    let took_ms = clock::now().saturating_sub(since).as_millis();
+    let took_ms = clock::now().saturating_sub(started).as_millis();
     let Err(error) = result else {
         tracing::info!(?task, took_ms, "database task completed");
         return (TaskOutcome::Done, None);
@@ -185,7 +185,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_task_that_fails_at_once_cannot_be_repeated_at_once() {
+    fn a_failed_task_returns_only_after_the_failure_delay() {
         let (task, since) = (Task::SemiPrimary(true), clock::now());
         let (ended, error) = run_task(&task, |_| Err(host_system::Error::Sql("access denied".into())));
         assert!(clock::now() >= since + FAILURE_DELAY);

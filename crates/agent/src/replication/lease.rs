@@ -7,7 +7,7 @@ use failover::Lease;
 use host_system::json_file::read;
 use serde::{Deserialize, Serialize};
 
-/// In `/run`, because the expiry is a time on the clock of this boot.
+/// In `/run`, because the expiry is a time since boot.
 const FILE: &str = "/run/quorate/database-lease.json";
 
 /// A lease with its etcd lease ID.
@@ -25,11 +25,11 @@ pub fn load() -> Option<HeldLease> {
 /// Saves the lease, or deletes the file for `None`.
 pub fn save(held: Option<HeldLease>) {
     let path = Path::new(FILE);
-    let done = match held {
+    let result = match held {
         Some(held) => write(path, &held),
         None => fs::remove_file(path).or_else(|e| if e.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(e) }),
     };
-    if let Err(error) = done {
+    if let Err(error) = result {
         tracing::warn!(%error, file = FILE, "cannot update the lease file");
         // An outdated file would understate the lease, for example by omitting that the server was made writable.
         let _ = fs::remove_file(path);

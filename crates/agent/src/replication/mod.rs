@@ -1,10 +1,10 @@
 //! Primary-replica replication: the driver that executes the failover protocol's decisions on this host.
 //!
-//! One thread runs the protocol. It receives events through its [`Inbox`], and sends actions to lanes: worker threads
-//! that each execute one action at a time, for etcd, the lease, reports, the client port and the server. A kill waits
-//! for no lane. `watch` polls etcd and the server, `canary` writes heartbeats, `events` manages scheduled events,
-//! `coordination` keeps the etcd leader off the primary's host, `socket` accepts local requests, and `status` derives the
-//! verdict, metrics and status.
+//! One thread runs the protocol. It receives events through its [`Inbox`], and sends actions to executors: worker
+//! threads that each execute one action at a time, for etcd, the lease, reports, the client port and the server. A kill
+//! bypasses the executors. `watch` polls etcd and the server, `canary` writes heartbeats, `scheduled_events` reconciles
+//! MariaDB's events, `etcd_leadership` keeps the etcd leader off the primary's host, `socket` accepts local requests,
+//! and `status` derives the verdict, metrics and status.
 
 mod canary;
 mod client_port;
@@ -52,7 +52,7 @@ enum Input {
         event: Event,
         lease: u64,
     },
-    /// The leader key of this epoch now depends on another lease.
+    /// The leader key of this epoch is now attached to another lease.
     LeaseReplaced {
         epoch: u64,
         lease: u64,
@@ -147,7 +147,7 @@ fn trust(config: &Replication) -> Trust {
 
 fn tasks(config: &Replication, site: Site, gate: Gate) -> Tasks {
     let certificates = PathBuf::from(components::server::CERTIFICATES);
-    // If no server ID is configured, 1 will do, because no other host is assigned it.
+    // If no server ID is configured, 1 is safe, because no other host is assigned it.
     let server_id = config.server_ids.get(&config.settings.me).copied().unwrap_or(1);
     let sync_relay_log = config.durability == model::Durability::ReplicaDisk;
     let settings = Settings { server_id, sync_relay_log };
@@ -162,11 +162,11 @@ fn vips(config: &Replication) -> Vec<host_system::vip::Vip> {
 /// Starts the thread that serves data copies to the other database hosts.
 fn start_copy_server(config: &Replication, site: Site) -> Result<(), Error> {
     let trust = trust(config);
-    let Some(own) = config.addresses.get(&site.me).copied() else { return Ok(()) };
+    let Some(own_address) = config.addresses.get(&site.me).copied() else { return Ok(()) };
     let port = config.copy_port;
     worker::start("copies", move || {
         let listener = loop {
-            match TcpListener::bind((own, port)) {
+            match TcpListener::bind((own_address, port)) {
                 Ok(listener) => break listener,
                 Err(error) => {
                     tracing::warn!(%error, port, "cannot listen for data copy requests yet");

@@ -1,11 +1,11 @@
-//! Records in the history what the agent does to its server, and why.
+//! Records the agent's interventions on the database server in the history, with their causes.
 
 use failover::{Node, NodeState, Task, TaskOutcome};
 use host_database::replication::COMPONENT;
 use host_system::history::record_repair;
 use wire::Note;
 
-/// Conditions that last, or are retried, are recorded once.
+/// Ensures that a lasting or retried condition is recorded only once.
 #[derive(Default)]
 pub struct Notices {
     fenced: Option<&'static str>,

@@ -1,11 +1,11 @@
 //! Distinguishes a server that is writing a large transaction from one that hangs.
 //!
-//! No counter moves during the final flush, so each byte written also earns the time that a slow disk needs for it.
+//! No counter advances during the final flush, so each byte written extends the deadline by a slow disk's flush time.
 
 use std::time::Duration;
 
 const MIB: u64 = 1 << 20;
-/// Less than a MiB in this time is no progress, because the agent's own queries write temporary tables.
+/// Less than a MiB in this time is not progress, because the agent's own queries write temporary tables.
 const WINDOW: Duration = Duration::from_secs(2);
 const FLUSH_PER_MIB: Duration = Duration::from_millis(100);
 const MAX_FLUSH: Duration = Duration::from_secs(120);
@@ -21,9 +21,10 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// Whether the server makes progress. `healthy`: when it was last known to work. `written`: its byte counter.
-    pub fn observe(&mut self, now: Duration, healthy: Duration, written: u64) -> bool {
-        if std::mem::replace(&mut self.healthy, healthy) != healthy {
+    /// Whether the server is making progress. `healthy_at` is when it was last known to work, and `written` is its
+    /// count of bytes written.
+    pub fn observe(&mut self, now: Duration, healthy_at: Duration, written: u64) -> bool {
+        if std::mem::replace(&mut self.healthy, healthy_at) != healthy_at {
             self.until = now;
         }
         let (since, before) = *self.window.get_or_insert((now, written));
@@ -31,9 +32,9 @@ impl Progress {
         if mib > 0 || now >= since + WINDOW {
             self.window = Some((now, written));
         }
-        let earned = FLUSH_PER_MIB.saturating_mul(u32::try_from(mib).unwrap_or(u32::MAX));
-        self.until = (self.until.max(now) + earned).min(now + MAX_FLUSH);
-        now < self.until && now < healthy + MAX_STALL
+        let extension = FLUSH_PER_MIB.saturating_mul(u32::try_from(mib).unwrap_or(u32::MAX));
+        self.until = (self.until.max(now) + extension).min(now + MAX_FLUSH);
+        now < self.until && now < healthy_at + MAX_STALL
     }
 }
 
@@ -50,7 +51,7 @@ mod tests {
     }
 
     #[test]
-    fn a_throttled_disk_makes_progress_and_a_trickle_does_not() {
+    fn progress_requires_a_minimum_write_rate() {
         let progresses = |per_second: u64| {
             let mut progress = Progress::default();
             (0..60_000)
@@ -61,17 +62,17 @@ mod tests {
     }
 
     #[test]
-    fn a_large_write_earns_time_for_its_flush() {
+    fn a_large_write_extends_the_deadline_for_its_flush() {
         assert_eq!(observed([(0, 0, 900), (1, 0, 1200), (30, 0, 1200), (32, 0, 1200)]), [false, true, true, false]);
     }
 
     #[test]
-    fn writes_before_the_last_heartbeat_earn_nothing() {
+    fn a_committed_heartbeat_resets_the_flush_deadline() {
         assert_eq!(observed([(0, 0, 0), (1, 0, 1000), (2, 2, 1000)]), [false, true, false]);
     }
 
     #[test]
-    fn progress_without_any_commit_is_bounded() {
+    fn progress_without_a_commit_ends_after_the_maximum_stall() {
         assert_eq!(observed([(0, 0, 0), (599, 0, 50), (601, 0, 100)]), [false, true, false]);
     }
 }

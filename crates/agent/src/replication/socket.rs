@@ -21,7 +21,6 @@ const REPLY_TIMEOUT: Duration = Duration::from_millis(700);
 /// A request is a few dozen bytes.
 const MAX_REQUEST_BYTES: u64 = 4096;
 
-/// Starts listening.
 pub fn start(inbox: Inbox) -> Result<(), Error> {
     let listener = listen(Path::new(AGENT_SOCKET)).map_err(|source| Error::Start { what: AGENT_SOCKET, source })?;
     worker::start("socket", move || {
@@ -93,15 +92,15 @@ mod tests {
                 handle_request(stream.unwrap(), &Inbox(sender.clone())).unwrap();
             }
         });
-        let ask = |line: &str| {
+        let send = |line: &str| {
             let mut stream = UnixStream::connect(&path).unwrap();
             stream.write_all(line.as_bytes()).unwrap();
             let mut text = String::new();
             stream.read_to_string(&mut text).unwrap();
             text
         };
-        assert_eq!(ask("{\"switchover\":{\"to\":null}}\n"), "\"accepted\"\n");
-        assert!(ask("{\"dance\":{}}\n").contains("agent-question"));
+        assert_eq!(send("{\"switchover\":{\"to\":null}}\n"), "\"accepted\"\n");
+        assert!(send("{\"dance\":{}}\n").contains("agent-question"));
         fs::remove_file(&path).unwrap();
     }
 }

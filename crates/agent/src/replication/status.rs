@@ -9,18 +9,18 @@ use wire::{Note, ProbeReport};
 
 use crate::board::{Answer, Following};
 
-/// After this long without a read, etcd counts as unreachable.
+/// etcd is considered unreachable after this long without a successful read.
 const MAX_VIEW_AGE: Duration = Duration::from_secs(3);
-/// How long a server must replicate before its lag counts. Just after connecting, it does not know what it is missing
-/// and reports no lag. A failing applier is restarted every second, only to fail again.
+/// How long a server must replicate before its lag is trusted. Just after connecting, it reports no lag because it does
+/// not know the primary's position. A failing applier also runs briefly, because it is restarted every second.
 const MIN_STEADY_DURATION: Duration = Duration::from_secs(2);
 
 /// How long a server that is still applying may be disconnected and still count as replicating continuously. It
 /// reconnects whenever it becomes, or stops being, synchronous.
 const MAX_RECONNECT_GAP: Duration = Duration::from_secs(1);
 
-/// A server that has tried to connect to the primary for this long is cut off from it. MariaDB keeps retrying for a
-/// day, and reports no lag meanwhile.
+/// A server that has tried to connect to the primary for this long is considered disconnected. MariaDB keeps retrying
+/// for a day, and reports no lag meanwhile.
 const CUT_OFF_THRESHOLD: Duration = Duration::from_secs(5);
 
 /// How long a connection must last to count as accepted. A primary that lacks the required logs rejects the replica
@@ -34,13 +34,11 @@ const BLOCKED_THRESHOLD: Duration = Duration::from_secs(1);
 /// The driver's observations that the protocol does not track.
 #[derive(Clone, Debug, Default)]
 pub struct Observations {
-    /// When etcd was read last.
     pub last_etcd_read: Option<Duration>,
     /// Why the primary's heartbeats do not commit.
     pub blocked: Option<Note>,
     /// The lag that the server itself reports.
     lag: Option<Duration>,
-    /// When the lag was read.
     seen: Duration,
     streak: Option<Streak>,
     /// Since when the server has had no connection to the primary that it should follow.
@@ -105,18 +103,18 @@ impl Observations {
             self.streak = None;
             return;
         };
-        let streak = self.streak.take().filter(|streak| streak.source == source);
-        let streak =
-            streak.filter(|streak| streak.paused.is_none_or(|since| at.saturating_sub(since) <= MAX_RECONNECT_GAP));
+        let period = self.streak.take().filter(|period| period.source == source);
+        let period =
+            period.filter(|period| period.paused.is_none_or(|since| at.saturating_sub(since) <= MAX_RECONNECT_GAP));
         self.streak = match replication_state {
             ReplicationState::From(_) => {
-                let since = streak.map_or(at, |streak| streak.since);
+                let since = period.map_or(at, |period| period.since);
                 if at.saturating_sub(since) >= ACCEPTANCE_DELAY {
                     self.joining = Joining::Accepted;
                 }
                 Some(Streak { source: source.to_owned(), since, paused: None })
             }
-            _ => streak.map(|streak| Streak { paused: streak.paused.or(Some(at)), ..streak }),
+            _ => period.map(|period| Streak { paused: period.paused.or(Some(at)), ..period }),
         };
     }
 
@@ -149,7 +147,7 @@ impl Observations {
         self.failed = error.map(|error| (attempt, error));
     }
 
-    /// The lag behind the primary, if known. The server's own figure is zero once it has applied all that it received,
+    /// The lag behind the primary, if known. The server's own value is zero once it has applied all that it received,
     /// even if it can receive nothing more, as with a full disk.
     fn effective_lag(&self) -> Option<Duration> {
         let awaited = self.awaited.as_ref().map_or(Duration::ZERO, |(_, since)| self.seen.saturating_sub(*since));
@@ -164,7 +162,7 @@ impl Observations {
         self.joining == Joining::Requested && self.awaited.is_some()
     }
 
-    /// Why a server whose threads run does not follow.
+    /// Why the server does not replicate although its replication threads are running.
     fn replication_error(&self, node: &Node) -> Option<Note> {
         let halted = self.halted.as_ref().map(|(_, why)| why.clone());
         let unreached = source(node).filter(|_| self.is_cut_off());
@@ -176,7 +174,7 @@ impl Observations {
     }
 }
 
-/// The verdict `database`: whether this host is the writable primary.
+/// The result for the `database` verdict: whether this host is the writable primary.
 pub fn answer(node: &Node, me: &str, observations: &Observations, now: Duration) -> Answer {
     let state = node.state();
     let leader = node.view().and_then(|v| v.leader.as_ref()).map(|l| l.host.as_str());
@@ -212,7 +210,7 @@ fn not_primary_reason(node: &Node, leader: Option<&str>, me: &str) -> Note {
     }
 }
 
-/// Whether the server follows the present primary, with both threads.
+/// Whether the server replicates from the current primary, with both the I/O and the SQL thread.
 pub fn follows(node: &Node) -> bool {
     source(node).is_some_and(|s| s.io)
 }
@@ -232,8 +230,8 @@ pub fn replication_state(node: &Node, lag: Option<Duration>) -> Option<Replicati
 /// The server's source, if that is the current primary and its transactions are being applied.
 fn source(node: &Node) -> Option<&Source> {
     let (view, Server::Up(up)) = (node.view()?, &node.local()?.server) else { return None };
-    let owner = owner(view);
-    up.source.as_ref().filter(|s| owner == Some(s.host.as_str()) && s.sql && !s.diverged && !s.rows_differ)
+    let primary = owner(view);
+    up.source.as_ref().filter(|s| primary == Some(s.host.as_str()) && s.sql && !s.diverged && !s.rows_differ)
 }
 
 /// The lease holder, if the record is of its epoch and its log is not broken.
@@ -252,8 +250,8 @@ pub fn positions(node: &Node) -> Option<(&Position, Position)> {
 /// This host's lag behind the current primary; `None` if it does not follow it, or not yet for long enough. A briefly
 /// unresponsive server keeps its last lag.
 pub fn following(node: &Node, observations: &Observations) -> Option<Following> {
-    let (streak, owner) = (observations.streak.as_ref()?, owner(node.view()?)?);
-    let lag = observations.effective_lag().filter(|_| observations.is_steady() && streak.source == owner)?;
+    let (period, primary) = (observations.streak.as_ref()?, owner(node.view()?)?);
+    let lag = observations.effective_lag().filter(|_| observations.is_steady() && period.source == primary)?;
     Some(Following { lag, at: observations.seen })
 }
 
@@ -342,9 +340,10 @@ fn service_error(node: &Node, me: &str, observations: &Observations) -> Option<N
     if matches!(node.state(), NodeState::Primary { .. }) {
         return None;
     }
-    // An operator's order for a clone expires. The reason for it must then be visible again.
+    // An operator's request for a clone expires, and the original error must then be reported again.
     let retries_copy = matches!(node.state(), NodeState::Following { waits: Some("rebuild") });
-    // A failed start is what the clone repairs. The notes of the other failures already mention the clone.
+    // The clone's note replaces that of a failed start, which it repairs. The other failures' notes already mention the
+    // clone.
     let explains_copy = retries_copy && matches!(observations.failed, Some((Attempt::Copy | Attempt::Recovery, _)));
     if let Some(source) = node.clone_source().filter(|_| !explains_copy) {
         return Some(Note::new(wire::COPYING).with("leader", source));
@@ -393,7 +392,7 @@ mod tests {
     }
 
     #[test]
-    fn lag_counts_only_after_steady_replication() {
+    fn replication_is_steady_only_after_two_uninterrupted_seconds() {
         let mut observations = Observations::default();
         let mut probe = |ms, replication_state| steady_at(&mut observations, ms, replication_state);
         let a = ReplicationState::From("a");
@@ -423,7 +422,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lagging_replica_may_be_refused_until_its_connection_has_lasted() {
+    fn a_lagging_replica_is_unconfirmed_until_the_acceptance_delay_has_passed() {
         let mut observations =
             Observations { awaited: Some((Position::default(), Duration::ZERO)), ..Observations::default() };
         let mut follow = |ms| {
@@ -435,7 +434,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replica_that_cannot_connect_is_cut_off() {
+    fn a_replica_is_disconnected_after_five_seconds_of_connection_attempts() {
         let mut observations = Observations::default();
         let mut probe = |seconds, replication_state| {
             observations.record_probe(Duration::from_secs(seconds), replication_state, None);

@@ -14,13 +14,12 @@ const HOSTS: &str = wire::database::replication::REPORT_KEYS;
 
 /// Longer than an etcd leader election usually takes.
 const WRITE_TIMEOUT: Duration = Duration::from_millis(1500);
-/// For a report while etcd commits quickly. A write that was forwarded to a lost etcd leader is never answered, and must
-/// not delay the heartbeat or challenge that follows the election.
+/// The timeout for a report while etcd commits quickly. A write that was forwarded to a failed etcd leader gets no
+/// reply, and must not delay the heartbeat or challenge that follows the election.
 const MIN_REPORT_TIMEOUT: Duration = Duration::from_millis(500);
 /// For a read of the whole state, including the attempts on all endpoints.
 const READ_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The leader key's value.
 #[derive(Serialize, Deserialize)]
 struct LeaderValue {
     host: String,
@@ -76,12 +75,12 @@ impl Store {
         parse(&range).map_err(|key| EtcdError::Indeterminate(format!("cannot parse the value of etcd key {key}")))
     }
 
-    /// Creates the leader key, if none exists and the record is still at revision `seen`. The lease's TTL starts before
-    /// this returns.
-    pub fn claim(&mut self, host: &str, seen: u64, ttl: Duration) -> Claim {
+    /// Creates the leader key, if none exists and the record is still at `record_revision`. The lease's TTL starts
+    /// before this returns.
+    pub fn claim(&mut self, host: &str, record_revision: u64, ttl: Duration) -> Claim {
         let compares = vec![
             Compare::Created { key: LEADER.to_owned(), revision: 0 },
-            Compare::Modified { key: RECORD.to_owned(), revision: seen },
+            Compare::Modified { key: RECORD.to_owned(), revision: record_revision },
         ];
         let claim = self.put_leader(host, ttl, compares);
         if claim.stored == WriteOutcome::Unknown {
@@ -102,8 +101,8 @@ impl Store {
         let seconds = ttl.as_secs() + u64::from(ttl.subsec_nanos() > 0);
         let lease = match self.client().and_then(|client| client.grant(seconds, deadline)) {
             Ok(lease) => lease,
-            Err(trouble) => {
-                tracing::warn!(%trouble, "cannot obtain a lease from etcd");
+            Err(error) => {
+                tracing::warn!(trouble = %error, "cannot obtain a lease from etcd");
                 return Claim { stored: WriteOutcome::Refused, lease: 0 };
             }
         };
@@ -116,17 +115,22 @@ impl Store {
         Claim { stored, lease }
     }
 
-    /// Changes the record.
-    pub fn amend(&mut self, amendment: &RecordUpdate) -> WriteOutcome {
-        let txn = amendment_txn(amendment);
+    pub fn amend(&mut self, update: &RecordUpdate) -> WriteOutcome {
+        let txn = amendment_txn(update);
         self.change(&txn, Instant::now() + WRITE_TIMEOUT)
     }
 
-    /// Writes a host's report if the previous one is still at revision `seen`. With `record`, the record must also be
-    /// at that revision.
-    pub fn put_report(&mut self, host: &str, report: &Report, seen: u64, record: Option<u64>) -> WriteOutcome {
+    /// Writes a host's report if the previous one is still at `expected_revision`. With `record`, the record must also
+    /// be at that revision.
+    pub fn put_report(
+        &mut self,
+        host: &str,
+        report: &Report,
+        expected_revision: u64,
+        record: Option<u64>,
+    ) -> WriteOutcome {
         let key = format!("{HOSTS}{host}");
-        let mut compares = vec![Compare::Modified { key: key.clone(), revision: seen }];
+        let mut compares = vec![Compare::Modified { key: key.clone(), revision: expected_revision }];
         compares.extend(record.map(|revision| Compare::Modified { key: RECORD.to_owned(), revision }));
         let txn = Txn { compares, changes: vec![Change::Put { key, value: json(report), lease: None }] };
         let sent = Instant::now();
@@ -156,8 +160,8 @@ impl Store {
     }
 
     fn revoke(&mut self, lease: u64) {
-        if let Err(trouble) = self.client().and_then(|c| c.revoke(lease, Instant::now() + WRITE_TIMEOUT)) {
-            tracing::debug!(%trouble, "cannot revoke the lease; it will expire");
+        if let Err(error) = self.client().and_then(|c| c.revoke(lease, Instant::now() + WRITE_TIMEOUT)) {
+            tracing::debug!(trouble = %error, "cannot revoke the lease; it will expire");
         }
     }
 
@@ -165,9 +169,9 @@ impl Store {
         match self.client().and_then(|client| client.txn(txn, deadline)) {
             Ok(Swap::Done(revision)) => WriteOutcome::Done(revision),
             Ok(Swap::Changed) => WriteOutcome::Refused,
-            Err(trouble) => {
-                tracing::warn!(%trouble, "cannot update the replication state in etcd");
-                if trouble.is_not_applied() { WriteOutcome::Refused } else { WriteOutcome::Unknown }
+            Err(error) => {
+                tracing::warn!(trouble = %error, "cannot update the replication state in etcd");
+                if error.is_not_applied() { WriteOutcome::Refused } else { WriteOutcome::Unknown }
             }
         }
     }
@@ -187,9 +191,9 @@ fn leader_deletion(epoch: u64, unchanged: &BTreeMap<String, u64>) -> Txn {
     Txn { compares, changes: vec![Change::Delete { key: LEADER.to_owned() }] }
 }
 
-fn amendment_txn(RecordUpdate { record, expected_revision: seen, epoch, unchanged }: &RecordUpdate) -> Txn {
+fn amendment_txn(RecordUpdate { record, expected_revision, epoch, unchanged }: &RecordUpdate) -> Txn {
     let mut compares = vec![
-        Compare::Modified { key: RECORD.to_owned(), revision: *seen },
+        Compare::Modified { key: RECORD.to_owned(), revision: *expected_revision },
         Compare::Created { key: LEADER.to_owned(), revision: epoch.unwrap_or(0) },
     ];
     compares.extend(reports_unchanged(unchanged));
@@ -201,18 +205,18 @@ fn json(value: &impl Serialize) -> Vec<u8> {
     serde_json::to_vec(value).unwrap_or_default()
 }
 
-/// Parses the view. The error names the invalid key. An unreadable record must not be mistaken for a missing one.
+/// The error is the key with an invalid value. An unreadable record must not be mistaken for a missing one.
 fn parse(range: &Range) -> Result<EtcdFacts, String> {
     let mut view = EtcdFacts { revision: range.revision, ..EtcdFacts::default() };
     for entry in &range.entries {
-        let damaged = |_| entry.key.clone();
+        let invalid_key = |_| entry.key.clone();
         if entry.key == LEADER {
-            let LeaderValue { host } = serde_json::from_slice(&entry.value).map_err(damaged)?;
+            let LeaderValue { host } = serde_json::from_slice(&entry.value).map_err(invalid_key)?;
             view.leader = Some(Leader { host, epoch: entry.create_revision });
         } else if entry.key == RECORD {
-            view.record = Some((serde_json::from_slice(&entry.value).map_err(damaged)?, entry.mod_revision));
+            view.record = Some((serde_json::from_slice(&entry.value).map_err(invalid_key)?, entry.mod_revision));
         } else if let Some(host) = entry.key.strip_prefix(HOSTS) {
-            let report = serde_json::from_slice(&entry.value).map_err(damaged)?;
+            let report = serde_json::from_slice(&entry.value).map_err(invalid_key)?;
             view.reports.insert(host.to_owned(), (report, entry.mod_revision));
         }
     }
@@ -267,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn a_takeover_depends_on_the_epoch_and_both_reports() {
+    fn a_takeover_transaction_compares_the_epoch_and_both_report_revisions() {
         let txn = leader_deletion(7, &[("a".to_owned(), 20), ("b".to_owned(), 23)].into());
         let report = |host: &str, revision| Compare::Modified { key: format!("{HOSTS}{host}"), revision };
         assert_eq!(
@@ -284,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn an_amendment_compares_the_record_the_epoch_and_the_reports() {
+    fn a_record_update_compares_the_record_the_epoch_and_the_reports() {
         let unchanged = [("b".to_owned(), 0), ("c".to_owned(), 5)].into();
         let txn = amendment_txn(&RecordUpdate { record: record(), expected_revision: 9, epoch: Some(7), unchanged });
         let modified = |key: &str, revision| Compare::Modified { key: format!("quorate/database/{key}"), revision };

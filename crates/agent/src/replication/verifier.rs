@@ -11,7 +11,7 @@ const MIN_INTERVAL: Duration = Duration::from_secs(300);
 const MAX_INTERVAL: Duration = Duration::from_secs(24 * 3600);
 /// The pause after a comparison is this multiple of its duration, so a large database is compared less often.
 const PAUSE_FACTOR: u32 = 200;
-/// A dispute may only mean that a member was rebooting. It degrades the cluster until the next comparison.
+/// A disputed result may only mean that a member was rebooting, but it degrades the cluster until the next comparison.
 const DISPUTED_PAUSE_FACTOR: u32 = 5;
 
 #[derive(Default)]

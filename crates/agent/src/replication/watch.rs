@@ -26,8 +26,7 @@ use crate::{Error, worker};
 const SWEEP_INTERVAL: Duration = Duration::from_secs(3);
 /// An older bootstrap flag is left over from an earlier run.
 const MAX_BOOTSTRAP_FLAG_AGE: Duration = Duration::from_secs(300);
-/// Each time that commits have waited this much longer without an acknowledgement, the next probe uses a new
-/// connection.
+/// While commits wait for an acknowledgement, the probe reconnects at this interval.
 const RECONNECT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Shorter waits, as for the lock at the end of a backup, are not reported.
@@ -83,8 +82,7 @@ fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// Reads etcd.
-pub fn store(mut store: Store, inbox: Inbox, pace: Pace, wakeups: Receiver<()>) -> Result<(), Error> {
+pub fn store(mut store: Store, inbox: Inbox, timer: Pace, wakeups: Receiver<()>) -> Result<(), Error> {
     worker::start("store-view", move || {
         let (mut is_reachable, mut flag_seen, mut last) = (true, None, None);
         loop {
@@ -102,14 +100,14 @@ pub fn store(mut store: Store, inbox: Inbox, pace: Pace, wakeups: Receiver<()>) 
                     inbox.event(Event::EtcdFacts { view, as_of });
                     check_bootstrap_flag(exists, &mut flag_seen, &inbox);
                 }
-                Err(trouble) => {
+                Err(error) => {
                     if is_reachable {
-                        tracing::warn!(%trouble, "etcd cannot be read");
+                        tracing::warn!(trouble = %error, "etcd cannot be read");
                     }
                     is_reachable = false;
                 }
             }
-            pace.wait(&wakeups, as_of);
+            timer.wait(&wakeups, as_of);
         }
     })
 }
@@ -124,10 +122,10 @@ fn restart_if_restored(last: Option<&(String, u64)>, seen: &(String, u64)) {
 }
 
 /// Passes the plan's bootstrap flag to the protocol once, and deletes the flag when the record exists.
-fn check_bootstrap_flag(exists: bool, flag_seen: &mut Option<SystemTime>, inbox: &Inbox) {
+fn check_bootstrap_flag(record_exists: bool, flag_seen: &mut Option<SystemTime>, inbox: &Inbox) {
     let flag = Path::new(BOOTSTRAP_FLAG);
     let Ok(written) = std::fs::metadata(flag).and_then(|m| m.modified()) else { return };
-    if exists {
+    if record_exists {
         let _ = std::fs::remove_file(flag);
     } else if *flag_seen != Some(written) && written.elapsed().unwrap_or_default() < MAX_BOOTSTRAP_FLAG_AGE {
         *flag_seen = Some(written);
@@ -138,23 +136,23 @@ fn check_bootstrap_flag(exists: bool, flag_seen: &mut Option<SystemTime>, inbox:
 /// Closes the sessions of a failed load balancer.
 pub fn orphans() -> Result<(), Error> {
     worker::start("orphans", || {
-        let mut kept = None;
+        let mut cached_session = None;
         loop {
             std::thread::sleep(RECONNECT_INTERVAL);
-            if Session::reuse_or_open(&mut kept, SWEEP_INTERVAL)
+            if Session::reuse_or_open(&mut cached_session, SWEEP_INTERVAL)
                 .and_then(|session| orphans::close(session, COMPONENT))
                 .is_err()
             {
-                kept = None;
+                cached_session = None;
             }
         }
     })
 }
 
 /// Triggers a probe as soon as the server's processes start or exit.
-pub fn process(site: &Site, pace: Pace) -> Result<(), Error> {
+pub fn process(site: &Site, timer: Pace) -> Result<(), Error> {
     let unit = site.unit.clone();
-    worker::start("server-end", move || observe(&unit, || pace.wake()))
+    worker::start("server-end", move || observe(&unit, || timer.wake()))
 }
 
 /// Starts the threads that probe the server and close the connections of dead replicas.
@@ -163,7 +161,7 @@ pub fn server(
     mut inspector: Inspector,
     canary: Arc<Mutex<Canary>>,
     inbox: Inbox,
-    pace: Pace,
+    timer: Pace,
     wakeups: Receiver<()>,
 ) -> Result<(), Error> {
     let port = site.replication_port;
@@ -171,23 +169,23 @@ pub fn server(
         let mut failing = false;
         loop {
             std::thread::sleep(SWEEP_INTERVAL);
-            let ended = close_dead_connections(port);
-            match &ended {
+            let closed = close_dead_connections(port);
+            match &closed {
                 Ok(count @ 1..) => tracing::info!(count, "closed stale replica connections"),
                 Err(error) if !failing => {
                     tracing::warn!(%error, "cannot close stale replica connections; a reconnecting replica may be delayed")
                 }
                 _ => {}
             }
-            failing = ended.is_err();
+            failing = closed.is_err();
         }
     })?;
     worker::start("server-look", move || {
-        let (mut handled, mut progress, mut answered) = (0, Progress::default(), clock::now());
-        let (mut logged, mut client_commit) = (0, Duration::ZERO);
+        let (mut handled, mut progress, mut last_reply) = (0, Progress::default(), clock::now());
+        let (mut last_sequence, mut client_commit) = (0, Duration::ZERO);
         loop {
             let as_of = clock::now();
-            let reconnect = pace.should_reconnect(&mut handled);
+            let reconnect = timer.should_reconnect(&mut handled);
             if reconnect {
                 close_stale_replicas(site.replication_port);
             }
@@ -197,14 +195,15 @@ pub fn server(
             let mut client_committed = false;
             if let Server::Up(up) = &mut local.server {
                 // A lock on the heartbeat's own tables does not stop clients.
-                let has_advanced = std::mem::replace(&mut logged, up.written.sequence()) != logged;
+                let has_advanced = std::mem::replace(&mut last_sequence, up.written.sequence()) != last_sequence;
                 client_committed = has_advanced && up.waiting == 0 && canary.waits_for_lock(now);
                 client_commit = if client_committed { now } else { client_commit };
-                (up.canary, answered, can_finish) = (canary.can_commit(now), now, !up.out_of_space);
+                (up.canary, last_reply, can_finish) = (canary.can_commit(now), now, !up.out_of_space);
             }
-            let progresses = progress.observe(now, canary.committed().unwrap_or(answered), bytes_written(&site.unit));
+            let makes_progress =
+                progress.observe(now, canary.committed().unwrap_or(last_reply), bytes_written(&site.unit));
             let commits = commits_while_silent(&local.server, as_of, canary.committed());
-            local.busy = canary.waits_for_lock(now) || ((progresses || commits) && can_finish);
+            local.busy = canary.waits_for_lock(now) || ((makes_progress || commits) && can_finish);
             let blocked =
                 canary.committed().filter(|at| now >= client_commit.max(*at) + BLOCKED_THRESHOLD).and_then(|_| {
                     match canary.rejection() {
@@ -221,7 +220,7 @@ pub fn server(
                 blocked,
                 client_committed,
             });
-            pace.wait(&wakeups, as_of);
+            timer.wait(&wakeups, as_of);
         }
     })
 }
@@ -249,19 +248,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_commit_during_a_failed_inspection_excuses_it() {
+    fn an_unresponsive_server_is_busy_only_if_it_commits_during_the_probe() {
         let at = Duration::from_secs;
-        let excused = |last_commit| commits_while_silent(&Server::Unresponsive, at(5), last_commit);
-        assert_eq!([Some(at(6)), Some(at(4)), None].map(excused), [true, false, false]);
+        let is_busy = |last_commit| commits_while_silent(&Server::Unresponsive, at(5), last_commit);
+        assert_eq!([Some(at(6)), Some(at(4)), None].map(is_busy), [true, false, false]);
     }
 
     #[test]
     fn blocked_commits_make_the_probe_reconnect_once_a_second() {
-        let (pace, _wakeups) = Pace::new(Duration::from_secs(1));
+        let (timer, _wakeups) = Pace::new(Duration::from_secs(1));
         let mut handled = 0;
         let mut should_reconnect = |waited| {
-            pace.set_commit_wait(Duration::from_millis(waited));
-            pace.should_reconnect(&mut handled)
+            timer.set_commit_wait(Duration::from_millis(waited));
+            timer.should_reconnect(&mut handled)
         };
         assert_eq!(
             [0, 999, 1000, 1050, 1999, 2100, 2200].map(&mut should_reconnect),

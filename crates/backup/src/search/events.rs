@@ -12,16 +12,16 @@ use super::tokens::Quoting;
 use crate::window::{ENCRYPTION, FORMAT, GTID, GTID_LIST, Gtid, GtidPosition, HEADER, MAGIC, invalid_log};
 
 const QUERY: u8 = 2;
-/// With `log_bin_compress`.
+/// A query event that was written with `log_bin_compress`.
 const COMPRESSED_QUERY: u8 = 165;
-/// Thread, duration, length of the schema's name, error code, length of the status variables.
+/// The fields are: thread ID, duration, schema name length, error code and status variables length.
 const QUERY_HEADER: usize = 13;
 const CHECKSUM: usize = 4;
 /// The upper four bits of a GTID list's count are flags.
 const LIST_COUNT: u64 = (1 << 28) - 1;
-/// Domain, server, number.
+/// The fields are: domain ID, server ID and sequence number.
 const LIST_ENTRY: usize = 16;
-/// Only this much of an event is examined. It holds a `DROP TABLE` of thousands of tables.
+/// Only this much of an event is examined. That is enough for a `DROP TABLE` of thousands of tables.
 const MAX_EXAMINED_BYTES: usize = 1 << 20;
 
 const ANSI_QUOTES: u64 = 1 << 2;
@@ -73,7 +73,7 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
         if complete { Ok(()) } else { Err(invalid_log("the file is truncated")) }
     }
 
-    /// Examines the gathered bytes, or asks for more of the event.
+    /// Examines the gathered bytes, or waits for more of the event.
     fn advance(&mut self) -> io::Result<()> {
         if self.has_magic {
             let length = number(&self.event, 9, 4).and_then(|length| usize::try_from(length).ok());
@@ -102,23 +102,25 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
 
     fn examine(&mut self, kind: u8, length: usize) -> Option<()> {
         let event = self.event.as_slice();
-        let word = |from| u32::try_from(number(event, from, 4)?).ok();
+        let read_u32 = |from| u32::try_from(number(event, from, 4)?).ok();
         match kind {
-            // It ends with the algorithm and a checksum, even if the other events have none.
+            // This event ends with the checksum algorithm and a checksum, even if the other events have none.
             FORMAT => self.has_checksums = *event.get(length - CHECKSUM - 1)? == 1,
             // The state at the start of the log. Of a domain's servers, the one that wrote last is listed last.
             GTID_LIST => {
                 for index in 0..usize::try_from(number(event, HEADER, 4)? & LIST_COUNT).ok()? {
                     let at = HEADER + 4 + index * LIST_ENTRY;
-                    let gtid = Gtid { domain: word(at)?, server: word(at + 4)?, number: number(event, at + 8, 8)? };
+                    let gtid =
+                        Gtid { domain: read_u32(at)?, server: read_u32(at + 4)?, number: number(event, at + 8, 8)? };
                     self.before.insert(gtid.domain, gtid);
                 }
             }
             GTID => {
-                let gtid = Gtid { domain: word(HEADER + 8)?, server: word(5)?, number: number(event, HEADER, 8)? };
+                let gtid =
+                    Gtid { domain: read_u32(HEADER + 8)?, server: read_u32(5)?, number: number(event, HEADER, 8)? };
                 self.before.extend(self.transaction.map(|last| (last.gtid.domain, last.gtid)));
                 self.before.entry(gtid.domain).or_insert(gtid).number = gtid.number.saturating_sub(1);
-                self.transaction = Some(Transaction { at_s: word(0)?.into(), gtid });
+                self.transaction = Some(Transaction { at_s: read_u32(0)?.into(), gtid });
             }
             QUERY | COMPRESSED_QUERY => {
                 let Some(transaction) = self.transaction else { return Some(()) };
@@ -146,11 +148,11 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
     }
 }
 
-/// The first byte has the size of the length field, which a zlib stream follows.
+/// The first byte gives the size of the length field. A zlib stream follows that field.
 fn inflate(compressed: &[u8]) -> Option<Vec<u8>> {
     let stream = compressed.get(1 + usize::from(compressed.first()? & 0x07)..)?;
     let mut sql = Vec::new();
-    // The stream of a long statement is cut off, and its beginning suffices.
+    // The stream of a long statement is truncated, but its beginning is enough.
     let _ = ZlibDecoder::new(stream).take(MAX_EXAMINED_BYTES as u64).read_to_end(&mut sql);
     (!sql.is_empty()).then_some(sql)
 }

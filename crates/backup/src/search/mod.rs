@@ -42,8 +42,8 @@ struct Match {
 /// The latest matches. One more than the limit is kept, to know whether there are earlier ones.
 type Matches = BTreeMap<Key, Match>;
 
-/// Each Galera member knows only its own local domain exactly. With an older number, that member's backups would seem to
-/// be past the statement.
+/// Keeps the highest GTID sequence number per domain, because a Galera member's logs are current only for its own local
+/// domain. With a lower number, that member's backups would seem to be later than the statement.
 fn add_match(matches: &mut Matches, key: Key, Match { gtid, before }: Match) {
     let known = &mut matches.entry(key).or_insert(Match { gtid, before: GtidPosition::new() }).before;
     for (domain, last) in before {
@@ -59,7 +59,7 @@ fn keep_latest(matches: &mut Matches, limit: usize) {
     }
 }
 
-/// One search. The caller reads each of [`Search::order`] for as long as it [is needed](Search::needs).
+/// The state of a search. Call [`Search::scan`] for each log of [`Search::order`] while [`Search::needs`] returns true.
 pub struct Search<'s> {
     filter: &'s SearchFilter,
     own: Ownership<'s>,
@@ -68,19 +68,20 @@ pub struct Search<'s> {
 }
 
 impl<'s> Search<'s> {
-    pub fn new(filter: &'s SearchFilter, own: Ownership<'s>) -> Self {
-        Self { filter, own, matches: Matches::new(), searched: vec![] }
+    pub fn new(filter: &'s SearchFilter, ownership: Ownership<'s>) -> Self {
+        Self { filter, own: ownership, matches: Matches::new(), searched: vec![] }
     }
 
-    /// Newest first. The logs of all hosts are read, because each may lack what its server received by a full copy.
+    /// Newest first. The logs of all hosts are read, because each may lack transactions that its server received by a
+    /// state transfer (SST) or a clone.
     pub fn order(logs: &[Binlog]) -> Vec<&Binlog> {
         let mut ordered: Vec<_> = logs.iter().collect();
         ordered.sort_by_key(|log| std::cmp::Reverse((log.to_s, log.sequence)));
         ordered
     }
 
-    /// Whether a log can change the result. Its start time is no bound: a server that catches up logs older
-    /// transactions.
+    /// Whether a log can change the result. Its start time is not a lower bound: a lagging server writes older
+    /// transactions to its current log.
     pub fn needs(&self, log: &Binlog) -> bool {
         let oldest = self.matches.keys().next().filter(|_| self.matches.len() > self.limit()).map(|key| key.at_s);
         self.filter.since_s.max(oldest).is_none_or(|at_s| log.to_s >= at_s)
@@ -90,8 +91,8 @@ impl<'s> Search<'s> {
         self.filter.limit.min(MAX_MATCHES)
     }
 
-    /// Searches the log that `read` writes. Its matches count only if that succeeds, because a log is authenticated at
-    /// its end.
+    /// Searches the log that `read` writes. Its matches are kept only if that succeeds, because a log is authenticated
+    /// at its end.
     pub fn scan<E: From<io::Error>>(
         &mut self,
         log: &Binlog,
@@ -124,15 +125,15 @@ impl<'s> Search<'s> {
         if limited {
             self.matches.pop_first();
         }
-        let own = self.own;
+        let ownership = self.own;
         let found = |(key, Match { gtid, before }): (Key, Match)| {
             let until = position_text(&before);
             FoundStatement {
                 at_s: key.at_s,
                 gtid: gtid.to_string(),
-                backup: base_backup(&key, &Until::Gtid(until.clone()), own, backups, logs),
+                backup: base_backup(&key, &Until::Gtid(until.clone()), ownership, backups, logs),
                 until,
-                of_another: key.cluster.as_deref() != own.cluster,
+                of_another: key.cluster.as_deref() != ownership.cluster,
                 statement: key.statement,
             }
         };
@@ -153,10 +154,11 @@ fn matching(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
             Some(schema) => same(schema, &object.schema),
             None => !STAGING_SCHEMAS.iter().any(|prefix| object.schema.starts_with(prefix)),
         };
-        let is_own = object.name.as_ref().is_some_and(|name| OWN_OBJECTS.iter().any(|prefix| name.starts_with(prefix)));
+        let is_internal =
+            object.name.as_ref().is_some_and(|name| OWN_OBJECTS.iter().any(|prefix| name.starts_with(prefix)));
         // Dropping a schema drops every table in it.
         in_schema
-            && !is_own
+            && !is_internal
             && filter.table.as_ref().zip(object.name.as_ref()).is_none_or(|(table, name)| same(table, name))
     };
     let mut statement = Statement::parse(query.sql, query.schema, query.quoting)?;
@@ -168,16 +170,16 @@ fn matching(filter: &SearchFilter, query: &Query<'_>) -> Option<String> {
 fn base_backup(
     key: &Key,
     until: &Until,
-    own: Ownership<'_>,
+    ownership: Ownership<'_>,
     backups: &[ListedBackup],
     logs: &[Binlog],
 ) -> Option<String> {
     let usable = |backup: &&ListedBackup| {
         let record = &backup.record;
         let precedes = record.ended_s <= key.at_s && !is_past(record, until);
-        let same_cluster = record.cluster.as_deref().or(own.cluster) == key.cluster.as_deref();
+        let same_cluster = record.cluster.as_deref().or(ownership.cluster) == key.cluster.as_deref();
         let reaches = || {
-            let chain = replay(record, until, &own.logs_for(record, logs.to_vec())).unwrap_or_default();
+            let chain = replay(record, until, &ownership.logs_for(record, logs.to_vec())).unwrap_or_default();
             chain.last().is_some_and(|log| log.to_s >= key.at_s)
         };
         backup.failed.is_none() && same_cluster && precedes && reaches()

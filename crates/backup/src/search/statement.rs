@@ -9,7 +9,7 @@ use wire::sql::quote;
 
 use super::tokens::{Quoting, Token, Tokens};
 
-/// The most objects or clauses that are shown of one statement.
+/// The maximum number of objects or clauses that are shown per statement.
 const MAX_SHOWN_ITEMS: usize = 10;
 
 /// A schema, or a table or another object in it.
@@ -96,7 +96,7 @@ impl Parser<'_> {
         }
     }
 
-    /// Skips up to and including such a token outside parentheses. `false` at the end of the statement.
+    /// Skips up to and including the first matching token outside parentheses. `false` at the end of the statement.
     fn skip_past(&mut self, wanted: impl Fn(&Token) -> bool) -> bool {
         let mut depth = 0_usize;
         self.tokens.any(|token| {
@@ -125,7 +125,7 @@ impl Parser<'_> {
         })
     }
 
-    /// A kind of object and a list of names. `TEMPORARY` is no such kind, so temporary tables are ignored.
+    /// Parses one of `kinds` and a list of names. `TEMPORARY` is never among them, so temporary tables are ignored.
     fn objects(&mut self, verb: &str, kinds: &[&'static str]) -> Option<Statement> {
         let kind = if self.keyword("TABLES") { "TABLE" } else { self.one_of(kinds)? };
         self.skip_if_exists();
@@ -154,7 +154,7 @@ impl Parser<'_> {
         (!clauses.is_empty()).then(|| Statement { verb: "ALTER TABLE".to_owned(), objects, clauses })
     }
 
-    /// The beginning of a clause of `ALTER TABLE`, if it destroys data. Indexes and constraints hold none.
+    /// Parses the beginning of a clause of `ALTER TABLE`, if it destroys data. Indexes and constraints hold no data.
     fn clause(&mut self) -> Option<String> {
         let verb = self.one_of(&["DROP", "TRUNCATE"])?;
         if self.keyword("PARTITION") {
@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn other_statements_are_ignored_whatever_they_contain() {
+    fn non_destructive_statements_are_ignored() {
         for sql in [
             "",
             "BEGIN",

@@ -1,4 +1,4 @@
-//! Searches in constructed binary logs.
+//! Tests of the search, on synthetic binary logs.
 
 use flate2::write::ZlibEncoder;
 use proptest::prelude::*;
@@ -10,7 +10,7 @@ use crate::{BinlogFilter, Position, Window, latest, parse_until};
 const OWN: Ownership<'static> = Ownership { cluster: Some("this"), unproven: false };
 const ALL: SearchFilter = SearchFilter { schema: None, table: None, since_s: None, before_s: None, limit: 100 };
 
-/// Its checksum is text, which would become part of a name if it were not removed.
+/// The event's checksum is text, which would become part of a name if the parser did not remove it.
 fn event(at_s: u32, kind: u8, body: &[u8]) -> Vec<u8> {
     let length = (HEADER + body.len() + 4) as u32;
     [&at_s.to_le_bytes()[..], &[kind], &1_u32.to_le_bytes(), &length.to_le_bytes(), &[0; 6], body, b"CRCX"].concat()
@@ -20,7 +20,7 @@ fn transaction(at_s: u32, number: u64, kind: u8, body: &[u8]) -> Vec<u8> {
     [event(at_s, GTID, &[&number.to_le_bytes()[..], &[0; 11]].concat()), event(at_s, kind, body)].concat()
 }
 
-/// In the schema `app`, with `ANSI_QUOTES`.
+/// The body of a query event in the schema `app`, with `ANSI_QUOTES`.
 fn query(sql: &[u8]) -> Vec<u8> {
     [&[0; 8][..], &[3, 0, 0, 14, 0], &[0; 5], &[1], &4_u64.to_le_bytes(), b"app\0", sql].concat()
 }
@@ -103,7 +103,7 @@ fn in_domain(domain: u32, number: u64, sql: &str) -> Vec<u8> {
     [event(170, GTID, &gtid), event(170, 2, &query(sql.as_bytes()))].concat()
 }
 
-/// With a flag set in its count.
+/// A GTID list event with a flag set in its count field.
 fn gtid_list(entries: &[(u32, u32, u64)]) -> Vec<u8> {
     let mut body = (entries.len() as u32 | (1 << 28)).to_le_bytes().to_vec();
     for (domain, server, number) in entries {
@@ -133,16 +133,16 @@ fn the_recovery_target_has_the_last_transaction_of_every_domain() {
 
 #[test]
 fn the_recovery_target_combines_the_local_domains_of_all_members() {
-    let of = |host, list: &[(u32, u32, u64)]| {
+    let member_log = |host, list: &[(u32, u32, u64)]| {
         (log(host, 100, 200), file(&[gtid_list(list), in_domain(100, 6, "DROP TABLE t")]))
     };
-    let files = [of("a", &[(200, 1, 9)]), of("b", &[(200, 1, 3), (201, 2, 4)])];
+    let files = [member_log("a", &[(200, 1, 9)]), member_log("b", &[(200, 1, 3), (201, 2, 4)])];
     assert_eq!(search(&ALL, &files, &[]).statements[0].until, "100-1-5,200-1-9,201-2-4");
 }
 
 #[test]
-fn the_suggested_backup_precedes_the_statement_and_reaches_it() {
-    // Each takes 60 seconds.
+fn the_suggested_backup_precedes_the_statement_without_a_binlog_gap() {
+    // Each backup takes 60 seconds.
     let backup = |at_s, gtid: &str| {
         let mut backup = crate::retention::tests::backup(at_s, true);
         backup.record.gtid = gtid.into();
@@ -162,13 +162,13 @@ fn the_suggested_backup_precedes_the_statement_and_reaches_it() {
 }
 
 #[test]
-fn a_damaged_log_contributes_nothing() {
+fn a_corrupt_binlog_fails_and_adds_no_matches() {
     let mut search = Search::new(&ALL, OWN);
-    let (log, whole) = (log("a", 100, 200), example());
-    for bytes in [&whole[..whole.len() - 1], b"", b"not a binary log"] {
+    let (log, complete) = (log("a", 100, 200), example());
+    for bytes in [&complete[..complete.len() - 1], b"", b"not a binary log"] {
         assert!(search.scan(&log, |to| to.write_all(bytes)).is_err());
     }
-    assert!(search.scan(&log, |to| to.write_all(&whole).and(Err(io::Error::other("forged")))).is_err());
+    assert!(search.scan(&log, |to| to.write_all(&complete).and(Err(io::Error::other("forged")))).is_err());
     assert_eq!(search.finish(&[], &[]), SearchResult::default());
 }
 
@@ -182,7 +182,7 @@ fn older_logs_are_not_read_once_the_limit_is_exceeded() {
 }
 
 #[test]
-fn a_huge_statement_does_not_hide_the_next_one() {
+fn the_statement_after_an_oversized_one_is_found() {
     let huge = format!("INSERT INTO t VALUES ('{}')", "DROP TABLE t;".repeat(200_000));
     let bytes = file(&[statement(170, 1, &huge), statement(170, 2, "TRUNCATE t")]);
     let found = search(&ALL, &[(log("a", 100, 200), bytes)], &[]).statements;
@@ -191,10 +191,10 @@ fn a_huge_statement_does_not_hide_the_next_one() {
 
 proptest! {
     #[test]
-    fn the_result_does_not_depend_on_how_the_bytes_arrive(piece in 1_usize..80) {
-        let mut pieces = Search::new(&ALL, OWN);
+    fn the_result_does_not_depend_on_the_chunk_size(chunk_size in 1_usize..80) {
+        let mut chunked = Search::new(&ALL, OWN);
         let log = log("a", 100, 200);
-        pieces.scan(&log, |to| example().chunks(piece).try_for_each(|chunk| to.write_all(chunk))).unwrap();
-        prop_assert_eq!(pieces.finish(&[], &[]), search(&ALL, &[(log, example())], &[]));
+        chunked.scan(&log, |to| example().chunks(chunk_size).try_for_each(|chunk| to.write_all(chunk))).unwrap();
+        prop_assert_eq!(chunked.finish(&[], &[]), search(&ALL, &[(log, example())], &[]));
     }
 }

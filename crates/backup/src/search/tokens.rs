@@ -52,7 +52,7 @@ impl<'s> Tokens<'s> {
         }
     }
 
-    /// The text up to the closing quote. `None` if the statement was cut off before it.
+    /// The text up to the closing quote. `None` if the statement is truncated before it.
     fn quoted(&mut self, quote: char, backslash_escapes: bool) -> Option<String> {
         let (mut text, mut chars) = (String::new(), self.rest.chars());
         self.rest = "";

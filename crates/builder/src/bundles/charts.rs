@@ -54,7 +54,8 @@ pub struct IndexEntry {
     digest: Option<String>,
 }
 
-/// The fields that Rancher's and DCE's catalogues use. Parsed separately, so that one malformed chart breaks no index.
+/// The fields that Rancher's and DCE's catalogues use. Parsed separately, so that one malformed chart does not break
+/// the index.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct CatalogueFields {
@@ -106,16 +107,16 @@ fn read_metadata(packed: &[u8]) -> Result<IndexEntry, Note> {
     Ok(IndexEntry { keywords, annotations, urls: vec![], digest: None, ..yaml(&text)? })
 }
 
-fn fetch(into: &Collector<'_>, client: &Client<'_>, url: &Url, digest: Option<&Digest>) -> Result<Vec<u8>, Note> {
-    into.fetch(&mut |headers| client.get(url.as_str(), headers), digest, MAX_CHART_BYTES).map_err(|note| {
-        match note.args.get("status").map(String::as_str) {
+fn fetch(collector: &Collector<'_>, client: &Client<'_>, url: &Url, digest: Option<&Digest>) -> Result<Vec<u8>, Note> {
+    collector.fetch(&mut |headers| client.get(url.as_str(), headers), digest, MAX_CHART_BYTES).map_err(
+        |note| match note.args.get("status").map(String::as_str) {
             Some(status @ ("401" | "403")) => Note::new("bundle-chart-denied")
                 .with("server", url.origin().ascii_serialization())
                 .with("status", status)
                 .with("account", if client.login.is_some() { "yes" } else { "no" }),
             _ => note,
-        }
-    })
+        },
+    )
 }
 
 /// Resolves a link as Helm does: relative to the repository's directory, and with its query, which may be a token.
@@ -129,57 +130,68 @@ fn resolve_link(repository: &Url, link: &str) -> Result<Url, Note> {
     Ok(url)
 }
 
-fn from_index(into: &mut Collector<'_>, repository: &str, name: &str, version: &str) -> Result<Vec<u8>, Note> {
-    let (client, repository) = helm::client_for(into, repository)?;
-    let index = fetch(into, &client, &resolve_link(&repository, "index.yaml")?, None)?;
+fn from_index(collector: &mut Collector<'_>, repository: &str, name: &str, version: &str) -> Result<Vec<u8>, Note> {
+    let (client, repository) = helm::client_for(collector, repository)?;
+    let index = fetch(collector, &client, &resolve_link(&repository, "index.yaml")?, None)?;
     let versions = yaml::<Index>(&index)?.entries.remove(name).unwrap_or_default();
     let listed =
         versions.iter().find(|listed| listed.version.trim_start_matches('v') == version.trim_start_matches('v'));
-    let (listed, place) = listed.and_then(|listed| Some((listed, listed.urls.first()?))).ok_or_else(|| {
-        let there: Vec<_> = versions.iter().map(|listed| listed.version.escape_debug().to_string()).collect();
-        Note::new("bundle-chart-unlisted")
-            .with("versions", if there.is_empty() { "none".into() } else { wire::registry::abbreviated_list(&there) })
+    let (listed, location) = listed.and_then(|listed| Some((listed, listed.urls.first()?))).ok_or_else(|| {
+        let available: Vec<_> = versions.iter().map(|listed| listed.version.escape_debug().to_string()).collect();
+        Note::new("bundle-chart-unlisted").with(
+            "versions",
+            if available.is_empty() { "none".into() } else { wire::registry::abbreviated_list(&available) },
+        )
     })?;
-    let url = match place.strip_prefix("oci://") {
-        Some(reference) => return from_registry(into, reference),
-        None => resolve_link(&repository, place)?,
+    let url = match location.strip_prefix("oci://") {
+        Some(reference) => return from_registry(collector, reference),
+        None => resolve_link(&repository, location)?,
     };
     let digest = listed.digest.as_deref().and_then(|digest| Digest::from_hex(digest.trim_start_matches("sha256:")));
-    fetch(into, &client, &url, digest.as_ref())
+    fetch(collector, &client, &url, digest.as_ref())
 }
 
-fn from_registry(into: &mut Collector<'_>, name: &str) -> Result<Vec<u8>, Note> {
+fn from_registry(collector: &mut Collector<'_>, name: &str) -> Result<Vec<u8>, Note> {
     let reference = Reference::parse(&name.replace('+', "_"))?;
-    into.with_repository(&reference, |into, from| {
-        let manifest = Manifest::read(&images::resolve(into, from, &reference)?)?;
+    collector.with_repository(&reference, |collector, repository| {
+        let manifest = Manifest::read(&images::resolve(collector, repository, &reference)?)?;
         let digest =
             &manifest.blobs().find(|layer| layer.media_type == CONTENT).ok_or_else(|| no_chart(CONTENT))?.digest;
-        into.fetch(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(digest), MAX_CHART_BYTES)
+        collector.fetch(
+            &mut |headers| repository.get(&format!("blobs/{digest}"), headers),
+            Some(digest),
+            MAX_CHART_BYTES,
+        )
     })
 }
 
-pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> Result<IndexEntry, Note> {
+pub fn add(collector: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> Result<IndexEntry, Note> {
     let packed = match (from.strip_prefix("oci://"), name, version) {
-        (Some(place), name, version)
-            if version.is_some() || place.rsplit('/').next().is_some_and(|last| last.contains(':')) =>
+        (Some(location), name, version)
+            if version.is_some() || location.rsplit('/').next().is_some_and(|last| last.contains(':')) =>
         {
             let (name, version) =
                 (name.as_ref().map(|name| format!("/{name}")), version.as_ref().map(|version| format!(":{version}")));
             from_registry(
-                into,
-                &format!("{}{}{}", place.trim_end_matches('/'), name.unwrap_or_default(), version.unwrap_or_default()),
+                collector,
+                &format!(
+                    "{}{}{}",
+                    location.trim_end_matches('/'),
+                    name.unwrap_or_default(),
+                    version.unwrap_or_default()
+                ),
             )?
         }
-        (None, None, None) if into.resolve_path(from).is_dir() => {
+        (None, None, None) if collector.resolve_path(from).is_dir() => {
             return Err(no_chart(format!("{}/", from.trim_end_matches('/'))));
         }
-        (None, Some(name), Some(version)) if is_url(from) => from_index(into, from, name, version)?,
+        (None, Some(name), Some(version)) if is_url(from) => from_index(collector, from, name, version)?,
         (None, None, None) if is_url(from) => {
-            let (client, url) = helm::client_for(into, from)?;
-            fetch(into, &client, &url, None)?
+            let (client, url) = helm::client_for(collector, from)?;
+            fetch(collector, &client, &url, None)?
         }
         (None, None, None) => {
-            let path = into.resolve_path(from);
+            let path = collector.resolve_path(from);
             File::open(&path).and_then(|file| read_limited(MAX_CHART_BYTES, file)).map_err(read_error(&path))?
         }
         _ => return Err(Note::new("bundle-chart-keys")),
@@ -192,23 +204,23 @@ pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> R
             Note::new("bundle-name-refused").with("name", format!("{} {}", listed.name, listed.version).escape_debug())
         );
     }
-    let (blob, file) = (into.add_bytes(&packed)?, format!("{}-{}.tgz", listed.name, listed.version));
-    let config = Descriptor::new(CONFIG, into.add_bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
+    let (blob, file) = (collector.add_bytes(&packed)?, format!("{}-{}.tgz", listed.name, listed.version));
+    let config = Descriptor::new(CONFIG, collector.add_bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
     let manifest =
-        into.store_blob(&Manifest::for_image(config, vec![Descriptor::new(CONTENT, blob.clone())]).bytes())?;
-    into.register_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST, manifest))?;
-    into.register_file(format!("{CHARTS}{file}"), blob.clone())?;
+        collector.store_blob(&Manifest::for_image(config, vec![Descriptor::new(CONTENT, blob.clone())]).bytes())?;
+    collector.register_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST, manifest))?;
+    collector.register_file(format!("{CHARTS}{file}"), blob.clone())?;
     Ok(IndexEntry { urls: vec![file], digest: Some(blob.0.hex().to_owned()), ..listed })
 }
 
 /// Writes `index.yaml` as JSON, which is valid YAML, and which Helm parses faster.
-pub fn index(into: &mut Collector<'_>, charts: Vec<IndexEntry>) -> Result<(), Note> {
+pub fn index(collector: &mut Collector<'_>, charts: Vec<IndexEntry>) -> Result<(), Note> {
     let mut index = Index { api_version: "v1".to_owned(), entries: BTreeMap::new() };
     for chart in charts {
         let versions = index.entries.entry(chart.name.clone()).or_default();
         versions.retain(|other| other.version != chart.version);
         versions.push(chart);
     }
-    let blob = into.add_bytes(&serde_json::to_vec_pretty(&index).unwrap_or_default())?;
-    into.register_file(format!("{CHARTS}index.yaml"), blob)
+    let blob = collector.add_bytes(&serde_json::to_vec_pretty(&index).unwrap_or_default())?;
+    collector.register_file(format!("{CHARTS}index.yaml"), blob)
 }

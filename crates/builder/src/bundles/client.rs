@@ -1,4 +1,4 @@
-//! The HTTP client of `bundle create`. It waits for servers that are overloaded or limit the request rate.
+//! The HTTP client of `bundle create`. It retries with backoff if a server is overloaded or rate-limits requests.
 
 use std::cell::RefCell;
 use std::collections::HashSet;
@@ -17,7 +17,7 @@ use crate::bundles::download::{RESPONSE_TIMEOUT, download_error};
 /// How long a request is retried if the server sends `Retry-After`, and if it does not.
 const RETRY_AFTER_TIMEOUT: Duration = Duration::from_secs(300);
 const RETRY_TIMEOUT: Duration = Duration::from_secs(30);
-/// Longer pauses are announced.
+/// Longer pauses are reported to the operator.
 const MAX_SILENT_PAUSE: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
@@ -30,8 +30,8 @@ pub struct Client<'o> {
     warn: &'o dyn Fn(Note),
 }
 
-fn downloader(authorities: &[u8]) -> Downloader {
-    Downloader::new(RESPONSE_TIMEOUT, TrustStore::new(authorities), ProxyRules::from_environment())
+fn downloader(ca_pem: &[u8]) -> Downloader {
+    Downloader::new(RESPONSE_TIMEOUT, TrustStore::new(ca_pem), ProxyRules::from_environment())
 }
 
 pub fn invalid_url(error: url::ParseError) -> Note {

@@ -17,7 +17,8 @@ impl Recipe {
         Self { name: format!("{}{}", cluster.name, suffix.unwrap_or_default()), ..Self::default() }
     }
 
-    /// Adds what the cluster needs; the recipe's own settings take precedence. `directory` is the cluster file's, and absolute.
+    /// Adds the cluster's requirements, without overriding the recipe's settings. `directory` is the absolute directory
+    /// of the cluster file.
     pub fn add_cluster(&mut self, cluster: &Cluster, directory: &Path) {
         if let Some(Engines::Image { paths, .. }) = &cluster.engines
             && self.engines.is_empty()
@@ -60,12 +61,12 @@ impl Recipe {
     }
 }
 
-/// A source in the cluster file, unless it is a directory on the hosts.
+/// The URL of a download source in the cluster file; `None` if the source is a directory on the hosts.
 pub(super) fn mirror(source: Option<&str>) -> Option<String> {
     source.filter(|source| source.starts_with("https://")).map(str::to_owned)
 }
 
-/// Whether the hosts use the pair as a package repository.
+/// Whether the hosts use the bootstrap pair as a package repository.
 pub(super) fn uses_package_repository(cluster: &Cluster) -> bool {
     cluster.bootstrap.as_ref().is_none_or(|pair| pair.packages)
 }

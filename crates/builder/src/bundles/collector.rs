@@ -26,17 +26,17 @@ pub type Blob = (Digest, u64);
 pub struct Collector<'o> {
     pub options: &'o CreateOptions<'o>,
     pub client: Client<'o>,
-    /// By registry.
+    /// The mirror of each registry.
     pub mirrors: BTreeMap<String, Mirror>,
     /// The directory for partial downloads.
     pub work: PathBuf,
     pub platforms: Vec<String>,
     pub writer: Writer,
-    /// Whether a local file may be known already, so that it is hashed before it is copied.
+    /// Whether to hash a local file before copying it, because the bundle may already have it.
     pub hashes_before_copy: bool,
     pub stored: BTreeSet<Digest>,
     pub left_out: BTreeSet<Digest>,
-    /// By their names at the pair.
+    /// Keyed by the name under which the bootstrap pair serves each image.
     pub images: BTreeMap<String, Descriptor>,
     pub files: BTreeMap<String, Blob>,
 }
@@ -59,10 +59,10 @@ impl Collector<'_> {
         pull: impl Fn(&mut Self, &mut Repository<'_>) -> Result<T, Note>,
     ) -> Result<T, Note> {
         let (options, client) = (self.options, self.client.clone());
-        let open = |image: &Reference, plain| Repository::new(&client, image, plain, options.logins);
+        let open = |image: &Reference, is_plain_http| Repository::new(&client, image, is_plain_http, options.logins);
         if let Some(mirror) = self.mirrors.get(&image.registry) {
-            let (copy, plain) = (mirror.locate(image), mirror.is_plain_http());
-            match pull(self, &mut open(&copy, plain).with_upstream(&image.registry)) {
+            let (copy, is_plain_http) = (mirror.locate(image), mirror.is_plain_http());
+            match pull(self, &mut open(&copy, is_plain_http).with_upstream(&image.registry)) {
                 Err(why) if !crate::bundles::is_fatal(&why) => {
                     let note = Note::new("bundle-mirror-failed").with("mirror", copy.registry);
                     (options.on_warning)(note.with("registry", &image.registry).with_note("why", &why));
@@ -75,7 +75,8 @@ impl Collector<'_> {
 
     /// Includes a blob that need not be fetched, because the previous bundle or this one already has it.
     pub fn reuse_blob(&mut self, digest: &Digest) -> Option<Blob> {
-        let before = self.options.previous.and_then(|former| former.catalogue.sizes.get(digest)).copied();
+        let before =
+            self.options.previous.and_then(|previous_bundle| previous_bundle.catalogue.sizes.get(digest)).copied();
         let size = before.or_else(|| self.writer.size(digest))?;
         if before.is_some() { &mut self.left_out } else { &mut self.stored }.insert(digest.clone());
         Some((digest.clone(), size))
@@ -96,8 +97,8 @@ impl Collector<'_> {
     }
 
     /// `path` is only for error messages.
-    pub fn add_stream(&mut self, from: &mut dyn Read, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
-        let blob = self.writer.add(from)?.map_err(read_error(path))?;
+    pub fn add_stream(&mut self, reader: &mut dyn Read, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
+        let blob = self.writer.add(reader)?.map_err(read_error(path))?;
         match expected {
             Some(expected) if *expected != blob.0 => Err(digest_mismatch(expected, &blob.0)),
             _ => Ok(self.reuse_blob(&blob.0).unwrap_or(blob)),
@@ -123,12 +124,12 @@ impl Collector<'_> {
         }
         let spool = self.work.join(expected.map_or("download", Digest::hex));
         download::to_file(request, &spool, expected.is_some(), max_bytes)?;
-        let taken =
+        let added =
             File::open(&spool).map_err(write_error).and_then(|mut file| self.add_stream(&mut file, &spool, expected));
-        if !taken.as_ref().is_err_and(crate::bundles::is_fatal) {
+        if !added.as_ref().is_err_and(crate::bundles::is_fatal) {
             let _ = fs::remove_file(&spool);
         }
-        taken
+        added
     }
 
     /// Downloads a small file into memory.
@@ -155,9 +156,9 @@ impl Collector<'_> {
             return Err(Note::new("bundle-name-refused").with("name", path.escape_debug()));
         }
         let folder = format!("{path}/");
-        let has_inside = self.files.range(folder.clone()..).next().is_some_and(|(next, _)| next.starts_with(&folder));
-        let lies_in_file = path.match_indices('/').any(|(end, _)| self.files.contains_key(&path[..end]));
-        if has_inside || lies_in_file { Err(Note::new("bundle-twice").with("name", path)) } else { Ok(()) }
+        let is_directory = self.files.range(folder.clone()..).next().is_some_and(|(next, _)| next.starts_with(&folder));
+        let has_file_ancestor = path.match_indices('/').any(|(end, _)| self.files.contains_key(&path[..end]));
+        if is_directory || has_file_ancestor { Err(Note::new("bundle-twice").with("name", path)) } else { Ok(()) }
     }
 
     pub fn register_file(&mut self, path: String, blob: Blob) -> Result<(), Note> {

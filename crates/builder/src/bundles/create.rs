@@ -28,29 +28,28 @@ use crate::bundles::{charts, cluster, files, images, is_fatal, kubernetes, platf
 struct ItemErrors(Vec<Note>);
 
 impl ItemErrors {
-    fn record<T>(&mut self, what: &str, done: Result<T, Note>) -> Result<Option<T>, Note> {
-        match done {
+    fn record<T>(&mut self, item: &str, result: Result<T, Note>) -> Result<Option<T>, Note> {
+        match result {
             Ok(value) => Ok(Some(value)),
             Err(note) if is_fatal(&note) => Err(note),
             Err(why) => {
-                self.0.push(Note::new("bundle-item").with("item", redact_url(what)).with_note("why", &why));
+                self.0.push(Note::new("bundle-item").with("item", redact_url(item)).with_note("why", &why));
                 Ok(None)
             }
         }
     }
 }
 
-/// # Errors
-/// All errors of the run. No bundle is created then.
+/// Returns all errors if any item fails. No bundle is created then.
 pub fn create(options: &CreateOptions<'_>) -> Result<Bundle, Vec<Note>> {
-    let mut failed = ItemErrors::default();
-    match build(options, &mut failed) {
+    let mut errors = ItemErrors::default();
+    match build(options, &mut errors) {
         Ok(bundle) => Ok(bundle),
-        Err(last) => Err(failed.0.into_iter().chain([last]).collect()),
+        Err(last) => Err(errors.0.into_iter().chain([last]).collect()),
     }
 }
 
-fn build(options: &CreateOptions<'_>, failed: &mut ItemErrors) -> Result<Bundle, Note> {
+fn build(options: &CreateOptions<'_>, errors: &mut ItemErrors) -> Result<Bundle, Note> {
     if let Some(key) = options.recipe.key_that_needs_linux().filter(|_| !cfg!(target_os = "linux")) {
         return Err(Note::new("bundle-needs-linux").with("key", key));
     }
@@ -67,7 +66,10 @@ fn build(options: &CreateOptions<'_>, failed: &mut ItemErrors) -> Result<Bundle,
     if output.as_os_str().as_encoded_bytes().ends_with(b"/") || folder.is_some_and(|folder| !folder.is_dir()) {
         return Err(Note::new(code::BUNDLE_NO_PLACE).with("path", output.display()));
     }
-    if options.previous.is_some_and(|former| former.signer != signer::signer_string(options.key.pair())) {
+    if options
+        .previous
+        .is_some_and(|previous_bundle| previous_bundle.signer != signer::signer_string(options.key.pair()))
+    {
         return Err(Note::new(code::BUNDLE_FORMER_SIGNER));
     }
     let name = output.file_name().filter(|_| Parts::find(output).is_err() && !output.exists());
@@ -78,12 +80,12 @@ fn build(options: &CreateOptions<'_>, failed: &mut ItemErrors) -> Result<Bundle,
         fs::create_dir(&work).or_else(|e| if work.is_dir() { Ok(()) } else { Err(e) }).and_then(|()| File::open(&work));
     let lock = lock.map_err(write_error)?;
     lock.try_lock().map_err(|_| busy())?;
-    let mut into = collector(options, &work, mirrors)?;
-    collect(&mut into, failed)?;
-    if !failed.0.is_empty() {
-        return Err(Note::new("bundle-incomplete").with("count", failed.0.len()).with("work", work.display()));
+    let mut collector = collector(options, &work, mirrors)?;
+    collect(&mut collector, errors)?;
+    if !errors.0.is_empty() {
+        return Err(Note::new("bundle-incomplete").with("count", errors.0.len()).with("work", work.display()));
     }
-    write_index(into)?.rename(output).map_err(write_error)?;
+    write_index(collector)?.rename(output).map_err(write_error)?;
     let _ = fs::remove_dir_all(&work);
     Bundle::open(output, None)
 }
@@ -93,7 +95,7 @@ fn collector<'o>(
     work: &Path,
     mirrors: BTreeMap<String, Mirror>,
 ) -> Result<Collector<'o>, Note> {
-    // Parts of another size are of no use.
+    // Delete the parts that an earlier run wrote with another part size.
     let name = format!("parts-{}", options.part_size.unwrap_or(0));
     let other = |path: &PathBuf| {
         path.file_stem().is_some_and(|stem| *stem != *name && stem.as_encoded_bytes().starts_with(b"parts-"))
@@ -101,14 +103,14 @@ fn collector<'o>(
     let mut others = fs::read_dir(work).map_err(write_error)?.flatten().map(|entry| entry.path()).filter(other);
     others.try_for_each(fs::remove_file).map_err(write_error)?;
     let writer = Writer::resume(Parts::new(&work.join(&name), options.part_size)).map_err(write_error)?;
-    let own = format!("linux/{}", Architecture::NATIVE.debian());
-    let mut into = Collector {
+    let native_platform = format!("linux/{}", Architecture::NATIVE.debian());
+    let mut collector = Collector {
         options,
         client: Client::new(options.on_warning),
         mirrors,
         work: work.to_owned(),
         platforms: if options.recipe.platforms.is_empty() {
-            vec![own]
+            vec![native_platform]
         } else {
             options.recipe.platforms.iter().map(|name| oci::platform(name)).collect()
         },
@@ -119,81 +121,85 @@ fn collector<'o>(
         images: BTreeMap::new(),
         files: BTreeMap::new(),
     };
-    if let Some(path) = options.recipe.authorities.as_ref().map(|path| into.resolve_path(path)) {
-        into.client.trust(&fs::read(&path).map_err(read_error(&path))?);
+    if let Some(path) = options.recipe.authorities.as_ref().map(|path| collector.resolve_path(path)) {
+        collector.client.trust(&fs::read(&path).map_err(read_error(&path))?);
     }
-    Ok(into)
+    Ok(collector)
 }
 
-fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
-    let CreateOptions { recipe, on_item: begins, .. } = into.options;
-    let begin = |what: &str| begins(&redact_url(what));
+fn collect(collector: &mut Collector<'_>, errors: &mut ItemErrors) -> Result<(), Note> {
+    let CreateOptions { recipe, on_item, .. } = collector.options;
+    let begin = |item: &str| on_item(&redact_url(item));
     let lists =
         [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len(), recipe.kubernetes.len()];
     if lists == [0; 5] && recipe.packages.is_none() && recipe.engines.is_empty() {
-        (into.options.on_warning)(Note::new("bundle-of-nothing"));
+        (collector.options.on_warning)(Note::new("bundle-of-nothing"));
     }
-    let mut wanted = recipe.images.clone();
+    let mut image_names = recipe.images.clone();
     for release in &recipe.kubernetes {
-        let what = format!("kubernetes {}", release.version);
-        begin(&what);
-        for image in failed.record(&what, kubernetes::add(into, release))?.into_iter().flatten() {
-            wanted.extend((!wanted.contains(&image)).then_some(image));
+        let item = format!("kubernetes {}", release.version);
+        begin(&item);
+        for image in errors.record(&item, kubernetes::add(collector, release))?.into_iter().flatten() {
+            image_names.extend((!image_names.contains(&image)).then_some(image));
         }
         for (project, version) in upstream::requested_projects(&release.upstream) {
-            let what = format!("{} {version}", project.name());
-            begin(&what);
-            failed.record(&what, upstream::add(into, project, version, release.upstream.from.as_deref()))?;
+            let item = format!("{} {version}", project.name());
+            begin(&item);
+            errors.record(&item, upstream::add(collector, project, version, release.upstream.from.as_deref()))?;
         }
     }
-    let platform = into.options.cluster.and_then(Platform::for_cluster);
+    let platform = collector.options.cluster.and_then(Platform::for_cluster);
     if let Some(platform) = platform {
         begin(&platform.title());
-        for image in failed.record(&platform.title(), release::add(into, platform))?.into_iter().flatten() {
-            wanted.extend((!wanted.contains(&image) && !recipe.has_archive_of(&image)).then_some(image));
+        for image in errors.record(&platform.title(), release::add(collector, platform))?.into_iter().flatten() {
+            image_names.extend((!image_names.contains(&image) && !recipe.has_archive_of(&image)).then_some(image));
         }
     }
-    for image in &wanted {
+    for image in &image_names {
         begin(image);
-        let other = wire::kubernetes::nested(image).filter(|_| !recipe.images.contains(image));
-        let pulled = images::pull(into, image);
-        failed
-            .record(image, pulled.or_else(|why| other.and_then(|other| images::pull(into, &other).ok()).ok_or(why)))?;
+        let alternative_name = wire::kubernetes::nested(image).filter(|_| !recipe.images.contains(image));
+        let pulled = images::pull(collector, image);
+        errors.record(
+            image,
+            pulled.or_else(|why| {
+                alternative_name.and_then(|alternative_name| images::pull(collector, &alternative_name).ok()).ok_or(why)
+            }),
+        )?;
     }
     for archive in &recipe.archives {
-        let what = archive.from.display().to_string();
-        begin(&what);
-        failed.record(&what, images::load(into, archive))?;
+        let item = archive.from.display().to_string();
+        begin(&item);
+        errors.record(&item, images::load(collector, archive))?;
     }
-    platform.map(|platform| release::keep_previous(into, platform)).transpose()?;
+    platform.map(|platform| release::keep_previous(collector, platform)).transpose()?;
     let mut listed = Vec::new();
     for chart in &recipe.charts {
-        let what = [Some(redact_url(&chart.from)), chart.name.clone(), chart.version.clone()]
+        let item = [Some(redact_url(&chart.from)), chart.name.clone(), chart.version.clone()]
             .into_iter()
             .flatten()
             .collect::<Vec<_>>()
             .join(" ");
-        begin(&what);
-        listed.extend(failed.record(&what, charts::add(into, chart))?);
+        begin(&item);
+        listed.extend(errors.record(&item, charts::add(collector, chart))?);
     }
-    charts::index(into, listed)?;
+    charts::index(collector, listed)?;
     for file in &recipe.files {
         begin(&file.from);
-        failed.record(&file.from, files::add(into, file))?;
+        errors.record(&file.from, files::add(collector, file))?;
     }
     if !recipe.engines.is_empty() {
-        let what = recipe.engines.join(", ");
-        begin(&what);
-        failed.record(&what, files::engines(into, &recipe.engines))?;
+        let item = recipe.engines.join(", ");
+        begin(&item);
+        errors.record(&item, files::engines(collector, &recipe.engines))?;
     }
-    collect_packages(into, failed)
+    collect_packages(collector, errors)
 }
 
-fn collect_packages(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
-    let CreateOptions { recipe, on_item: begins, .. } = into.options;
+fn collect_packages(collector: &mut Collector<'_>, errors: &mut ItemErrors) -> Result<(), Note> {
+    let CreateOptions { recipe, on_item, .. } = collector.options;
     let mut listed = Vec::new();
     let mut wanted = recipe.packages.clone().unwrap_or_default();
-    if !recipe.kubernetes.is_empty() && into.options.cluster.is_none_or(cluster::uses_package_repository) {
+    if !recipe.kubernetes.is_empty() && collector.options.cluster.is_none_or(cluster::uses_package_repository) {
         wanted.names.extend(
             wire::kubernetes::PACKAGES
                 .iter()
@@ -201,13 +207,13 @@ fn collect_packages(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result
                 .map(|name| (*name).to_owned()),
         );
     }
-    for architecture in host_architectures(&into.platforms).into_iter().filter(|_| !wanted.names.is_empty()) {
-        let what = format!("{} ({architecture})", wire::registry::abbreviated_list(&wanted.names));
-        begins(&what);
-        let fetched = fetch_packages(into, &wanted, architecture, failed);
-        listed.extend(failed.record(&what, fetched)?.into_iter().flatten());
+    for architecture in host_architectures(&collector.platforms).into_iter().filter(|_| !wanted.names.is_empty()) {
+        let item = format!("{} ({architecture})", wire::registry::abbreviated_list(&wanted.names));
+        on_item(&item);
+        let fetched = fetch_packages(collector, &wanted, architecture, errors);
+        listed.extend(errors.record(&item, fetched)?.into_iter().flatten());
     }
-    packages::repository(into, &listed)
+    packages::repository(collector, &listed)
 }
 
 /// The supported architectures among these platforms, or else this machine's.
@@ -219,42 +225,48 @@ fn host_architectures(platforms: &[String]) -> BTreeSet<Architecture> {
 }
 
 fn fetch_packages(
-    into: &mut Collector<'_>,
+    collector: &mut Collector<'_>,
     wanted: &Packages,
     architecture: Architecture,
-    failed: &mut ItemErrors,
+    errors: &mut ItemErrors,
 ) -> Result<Vec<Stanza>, Note> {
-    let apt = Apt::new(into, wanted, architecture)?;
-    let mut exact = BTreeSet::new();
+    let apt = Apt::new(collector, wanted, architecture)?;
+    let mut versioned = BTreeSet::new();
     match apt.with_dependencies(&wanted.names) {
-        Ok(all) => exact.extend(all),
-        // Some are unknown, or are for different hosts and exclude each other.
+        Ok(all) => versioned.extend(all),
+        // Some packages are unknown, or conflict because they are for different hosts. Resolve each separately.
         Err(_) => {
             for name in &wanted.names {
-                exact.extend(
-                    failed.record(name, apt.with_dependencies(std::slice::from_ref(name)))?.into_iter().flatten(),
+                versioned.extend(
+                    errors.record(name, apt.with_dependencies(std::slice::from_ref(name)))?.into_iter().flatten(),
                 );
             }
         }
     }
-    apt.fetch(into, &exact)
+    apt.fetch(collector, &versioned)
 }
 
-fn write_index(mut into: Collector<'_>) -> Result<Parts, Note> {
-    let CreateOptions { recipe, key, now_s, previous: former, .. } = into.options;
+fn write_index(mut collector: Collector<'_>) -> Result<Parts, Note> {
+    let CreateOptions { recipe, key, now_s, previous: previous_bundle, .. } = collector.options;
     let file = |(path, blob): (&String, &_)| {
         Descriptor::new("application/octet-stream", Clone::clone(blob)).with(oci::TITLE, path)
     };
-    let layers = into.files.iter().map(file).collect();
-    let files = Manifest::for_image(Descriptor::new(oci::FILES, into.store_blob(b"{}")?), layers).bytes();
-    let files = Descriptor::new(oci::MANIFEST, into.store_blob(&files)?);
-    let images = std::mem::take(&mut into.images).into_iter().map(|(name, image)| image.with(oci::NAME, &name));
+    let layers = collector.files.iter().map(file).collect();
+    let files = Manifest::for_image(Descriptor::new(oci::FILES, collector.store_blob(b"{}")?), layers).bytes();
+    let files = Descriptor::new(oci::MANIFEST, collector.store_blob(&files)?);
+    let images = std::mem::take(&mut collector.images).into_iter().map(|(name, image)| image.with(oci::NAME, &name));
     let annotations = [
         (oci::TITLE, recipe.name.clone()),
         // Later than the previous bundle, even with clock skew.
-        (oci::CREATED, former.map_or(*now_s, |former| (former.created_s + 1).max(*now_s)).to_string()),
-        (oci::PLATFORMS, into.platforms.join(" ")),
-        (LEFT_OUT, into.left_out.difference(&into.stored).map(|digest| digest.hex()).collect::<Vec<_>>().join(" ")),
+        (
+            oci::CREATED,
+            previous_bundle.map_or(*now_s, |previous_bundle| (previous_bundle.created_s + 1).max(*now_s)).to_string(),
+        ),
+        (oci::PLATFORMS, collector.platforms.join(" ")),
+        (
+            LEFT_OUT,
+            collector.left_out.difference(&collector.stored).map(|digest| digest.hex()).collect::<Vec<_>>().join(" "),
+        ),
     ];
     let index = Manifest {
         schema_version: 2,
@@ -263,7 +275,7 @@ fn write_index(mut into: Collector<'_>) -> Result<Parts, Note> {
         annotations: Some(annotations.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()),
         ..Manifest::default()
     };
-    sign(into.writer, &into.stored, &index.bytes(), key).map_err(write_error)
+    sign(collector.writer, &collector.stored, &index.bytes(), key).map_err(write_error)
 }
 
 pub(crate) fn sign(

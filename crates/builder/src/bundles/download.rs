@@ -15,7 +15,8 @@ use crate::bundles::write_error;
 
 /// How long a server may be unresponsive.
 pub const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long a download is retried before its first byte. Afterwards the server exists, and may be restarting.
+/// How long a download is retried before its first byte. After that byte, the server is known to exist and may be
+/// restarting, so retries continue for longer.
 const FIRST_BYTE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Sends the request with these additional headers.
@@ -39,19 +40,19 @@ pub fn download_error(error: impl ToString) -> Note {
     Note::new(code::BUNDLE_DOWNLOAD).with("error", error)
 }
 
-/// `resume`: the file's content is a prefix of this download.
+/// With `resume`, the file's existing content is treated as the beginning of this download.
 pub fn to_file(request: Request<'_>, path: &Path, resume: bool, max_bytes: u64) -> Result<(), Note> {
     let mut file = File::options().create(true).append(true).open(path).map_err(write_error)?;
     let length = |file: &File| file.metadata().map(|file| file.len()).map_err(write_error);
     let (mut backoff, mut furthest) = (Backoff::default(), 0);
     loop {
-        let at = if resume { length(&file)? } else { 0 };
-        let Err(note) = download_from(request, &mut file, at, max_bytes) else { return Ok(()) };
-        let got = length(&file)?;
-        if resume && got > furthest {
+        let offset = if resume { length(&file)? } else { 0 };
+        let Err(note) = download_from(request, &mut file, offset, max_bytes) else { return Ok(()) };
+        let received = length(&file)?;
+        if resume && received > furthest {
             backoff = Backoff::default();
         }
-        furthest = furthest.max(got);
+        furthest = furthest.max(received);
         match backoff.next_pause(if furthest > 0 { RESPONSE_TIMEOUT } else { FIRST_BYTE_TIMEOUT }, None) {
             Some(pause) if note.code == code::BUNDLE_DOWNLOAD => thread::sleep(pause),
             _ => return Err(note),
@@ -59,28 +60,28 @@ pub fn to_file(request: Request<'_>, path: &Path, resume: bool, max_bytes: u64) 
     }
 }
 
-fn download_from(request: Request<'_>, file: &mut File, at: u64, max_bytes: u64) -> Result<(), Note> {
-    let range: Vec<_> = (at > 0).then(|| ("range", format!("bytes={at}-"))).into_iter().collect();
-    let answer = request(&range)?;
-    let mut at = match answer.status().as_u16() {
-        206 if at > 0 => at,
+fn download_from(request: Request<'_>, file: &mut File, offset: u64, max_bytes: u64) -> Result<(), Note> {
+    let range: Vec<_> = (offset > 0).then(|| ("range", format!("bytes={offset}-"))).into_iter().collect();
+    let response = request(&range)?;
+    let mut offset = match response.status().as_u16() {
+        206 if offset > 0 => offset,
         // The file is already complete.
-        416 if at > 0 => return Ok(()),
+        416 if offset > 0 => return Ok(()),
         200 => file.set_len(0).map(|()| 0).map_err(write_error)?,
         status => return Err(Note::new("bundle-download-status").with("status", status)),
     };
-    let (mut body, mut piece) =
-        (net::web::IdleTimeoutReader::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT), vec![0; 128 << 10]);
+    let (mut body, mut chunk) =
+        (net::web::IdleTimeoutReader::new(response.into_body().into_reader(), RESPONSE_TIMEOUT), vec![0; 128 << 10]);
     loop {
-        let count = body.read(&mut piece).map_err(download_error)?;
+        let count = body.read(&mut chunk).map_err(download_error)?;
         if count == 0 {
             return Ok(());
         }
-        at += count as u64;
-        if at > max_bytes {
+        offset += count as u64;
+        if offset > max_bytes {
             return Err(Note::new("bundle-download-long").with("most", max_bytes));
         }
-        file.write_all(&piece[..count]).map_err(write_error)?;
+        file.write_all(&chunk[..count]).map_err(write_error)?;
     }
 }
 

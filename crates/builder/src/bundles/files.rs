@@ -13,52 +13,53 @@ use crate::bundles::collector::Collector;
 use crate::bundles::download::{is_url, redact_url};
 use crate::bundles::recipe::File;
 
-pub fn add(into: &mut Collector<'_>, File { from, name, sha256 }: &File) -> Result<(), Note> {
-    let written = sha256.as_ref().map(|hex| hex.trim().trim_start_matches("sha256:").to_ascii_lowercase());
-    let expected = written.map(|hex| Digest::from_hex(&hex).ok_or_else(|| Note::new("bundle-sha256"))).transpose()?;
-    let place = redact_url(from);
-    let own = place.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
-    let own = if is_url(from) { percent_decode_str(own).decode_utf8_lossy() } else { own.into() };
+pub fn add(collector: &mut Collector<'_>, File { from, name, sha256 }: &File) -> Result<(), Note> {
+    let normalized = sha256.as_ref().map(|hex| hex.trim().trim_start_matches("sha256:").to_ascii_lowercase());
+    let expected =
+        normalized.map(|hex| Digest::from_hex(&hex).ok_or_else(|| Note::new("bundle-sha256"))).transpose()?;
+    let source = redact_url(from);
+    let base_name = source.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
+    let base_name = if is_url(from) { percent_decode_str(base_name).decode_utf8_lossy() } else { base_name.into() };
     let path = match name.as_deref() {
-        Some(folder) if folder.ends_with('/') && (is_url(from) || !into.resolve_path(from).is_dir()) => {
-            format!("{FILES}{folder}{own}")
+        Some(folder) if folder.ends_with('/') && (is_url(from) || !collector.resolve_path(from).is_dir()) => {
+            format!("{FILES}{folder}{base_name}")
         }
-        name => format!("{FILES}{}", name.unwrap_or(&own).trim_end_matches('/')),
+        name => format!("{FILES}{}", name.unwrap_or(&base_name).trim_end_matches('/')),
     };
     if !is_url(from) {
-        return add_local(into, &into.resolve_path(from), path, expected.as_ref(), &mut vec![]);
+        return add_local(collector, &collector.resolve_path(from), path, expected.as_ref(), &mut vec![]);
     }
     if expected.is_none() && from.starts_with("http://") {
         return Err(Note::new("bundle-sha256"));
     }
-    into.check_path(&path)?;
-    let client = into.client.clone();
-    let blob = into.download(&mut |headers| client.get(from, headers), expected.as_ref(), u64::MAX)?;
-    into.register_file(path, blob)
+    collector.check_path(&path)?;
+    let client = collector.client.clone();
+    let blob = collector.download(&mut |headers| client.get(from, headers), expected.as_ref(), u64::MAX)?;
+    collector.register_file(path, blob)
 }
 
-/// Follows symlinks. `ancestors` has the ancestor directories, to detect loops.
+/// Follows symlinks. `ancestors` has the device and inode of each ancestor directory, to detect loops.
 fn add_local(
-    into: &mut Collector<'_>,
+    collector: &mut Collector<'_>,
     from: &Path,
     path: String,
     expected: Option<&Digest>,
     ancestors: &mut Vec<(u64, u64)>,
 ) -> Result<(), Note> {
     let identity = |path: &Path| fs::metadata(path).map(|file| (file.dev(), file.ino()));
-    let (file, this) = fs::metadata(from).and_then(|file| Ok((file, identity(from)?))).map_err(read_error(from))?;
-    // The bundle would hold itself.
-    if identity(&into.work).is_ok_and(|work| work == this) {
+    let (file, file_id) = fs::metadata(from).and_then(|file| Ok((file, identity(from)?))).map_err(read_error(from))?;
+    // Skip the work directory, or the bundle would contain itself.
+    if identity(&collector.work).is_ok_and(|work| work == file_id) {
         return Ok(());
     }
-    if identity(into.options.key_file).is_ok_and(|key| key == this) {
+    if identity(collector.options.key_file).is_ok_and(|key| key == file_id) {
         return Err(Note::new("bundle-own-key").with("path", from.display()));
     }
     if file.is_file() {
-        into.check_path(&path)?;
-        return into.add_file(from, expected).and_then(|blob| into.register_file(path, blob));
+        collector.check_path(&path)?;
+        return collector.add_file(from, expected).and_then(|blob| collector.register_file(path, blob));
     }
-    if !file.is_dir() || ancestors.contains(&this) || expected.is_some() {
+    if !file.is_dir() || ancestors.contains(&file_id) || expected.is_some() {
         return Err(Note::new("bundle-no-file").with("path", from.display()));
     }
     let names =
@@ -66,22 +67,28 @@ fn add_local(
     let mut names = names.map_err(read_error(from))?;
     names.sort();
     if names.is_empty() && ancestors.is_empty() {
-        (into.options.on_warning)(Note::new("bundle-empty-directory").with("path", from.display()));
+        (collector.options.on_warning)(Note::new("bundle-empty-directory").with("path", from.display()));
     }
-    ancestors.push(this);
+    ancestors.push(file_id);
     for name in names {
         let refused = || Note::new("bundle-name-refused").with("name", from.join(&name).display());
-        add_local(into, &from.join(&name), format!("{path}/{}", name.to_str().ok_or_else(refused)?), None, ancestors)?;
+        add_local(
+            collector,
+            &from.join(&name),
+            format!("{path}/{}", name.to_str().ok_or_else(refused)?),
+            None,
+            ancestors,
+        )?;
     }
     ancestors.pop();
     Ok(())
 }
 
-pub fn engines(into: &mut Collector<'_>, from: &[String]) -> Result<(), Note> {
-    let paths: Vec<_> = from.iter().map(|path| into.resolve_path(path)).collect();
+pub fn engines(collector: &mut Collector<'_>, from: &[String]) -> Result<(), Note> {
+    let paths: Vec<_> = from.iter().map(|path| collector.resolve_path(path)).collect();
     for file in engine_image::open_all(&paths).map_err(|error| error.note())? {
-        let blob = into.add_file(&file.path, Digest::from_hex(&file.image.digest).as_ref())?;
-        into.register_file(wire::registry::engine_image(file.image.architecture).to_owned(), blob)?;
+        let blob = collector.add_file(&file.path, Digest::from_hex(&file.image.digest).as_ref())?;
+        collector.register_file(wire::registry::engine_image(file.image.architecture).to_owned(), blob)?;
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! The logins and CA files that `helm repo add` has saved.
+//! Reads the credentials and CA files that `helm repo add` has saved.
 
 use std::{fs, io};
 
@@ -25,15 +25,15 @@ struct SavedRepository {
     ca_file: Option<String>,
 }
 
-fn saved_repositories(into: &Collector<'_>) -> Vec<SavedRepository> {
-    let path = into.options.helm_repositories;
+fn saved_repositories(collector: &Collector<'_>) -> Vec<SavedRepository> {
+    let path = collector.options.helm_repositories;
     let file = match fs::read_to_string(path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Vec::new(),
         text => text.ok().and_then(|text| serde_saphyr::from_str::<RepositoryFile>(&text).ok()),
     };
     if file.is_none() {
         // The parser's message is omitted, because it could quote a password.
-        (into.options.on_warning)(Note::new("bundle-helm-config").with("path", path.display()));
+        (collector.options.on_warning)(Note::new("bundle-helm-config").with("path", path.display()));
     }
     file.unwrap_or_default().repositories.unwrap_or_default()
 }
@@ -44,9 +44,9 @@ pub fn directory(url: &Url) -> String {
 }
 
 /// A client for a chart or repository URL, and that URL without credentials. A login in the URL overrides Helm's.
-pub fn client_for<'o>(into: &Collector<'o>, url: &str) -> Result<(Client<'o>, Url), Note> {
-    let (mut client, mut url) = (into.client.clone(), Url::parse(url).map_err(invalid_url)?);
-    let closest = saved_repositories(into)
+pub fn client_for<'o>(collector: &Collector<'o>, url: &str) -> Result<(Client<'o>, Url), Note> {
+    let (mut client, mut url) = (collector.client.clone(), Url::parse(url).map_err(invalid_url)?);
+    let closest = saved_repositories(collector)
         .into_iter()
         .filter_map(|saved| Some((Url::parse(&saved.url).ok()?, saved)))
         .filter(|(base, _)| base.origin() == url.origin() && directory(&url).starts_with(&directory(base)))
@@ -62,7 +62,7 @@ pub fn client_for<'o>(into: &Collector<'o>, url: &str) -> Result<(Client<'o>, Ur
             match fs::read(&path) {
                 Ok(pem) => client.trust(&pem),
                 // The system or the recipe may trust the server anyway.
-                Err(error) => (into.options.on_warning)(read_error(path.as_ref())(error)),
+                Err(error) => (collector.options.on_warning)(read_error(path.as_ref())(error)),
             }
         }
     }

@@ -19,68 +19,94 @@ use crate::bundles::reference::Reference;
 use crate::bundles::registry::Repository;
 use crate::bundles::write_error;
 
-/// Where `docker save` and containerd write an image's whole name.
+/// The annotation in which `docker save` and containerd store an image's full name.
 const FULL_NAME: &str = "io.containerd.image.name";
 
-fn manifest_path(into: &Collector<'_>, digest: &Digest) -> PathBuf {
-    into.work.join(format!("manifest-{}", digest.hex()))
+fn manifest_path(collector: &Collector<'_>, digest: &Digest) -> PathBuf {
+    collector.work.join(format!("manifest-{}", digest.hex()))
 }
 
 /// A manifest from this run, an interrupted run or the previous bundle.
-fn cached_manifest(into: &Collector<'_>, digest: &Digest) -> Option<Vec<u8>> {
-    let previous = || read_limited(oci::MAX_MANIFEST_BYTES, into.options.previous?.blob(digest)?).ok();
-    let bytes = into.writer.read(digest).or_else(previous).or_else(|| fs::read(manifest_path(into, digest)).ok())?;
+fn cached_manifest(collector: &Collector<'_>, digest: &Digest) -> Option<Vec<u8>> {
+    let previous = || read_limited(oci::MAX_MANIFEST_BYTES, collector.options.previous?.blob(digest)?).ok();
+    let bytes =
+        collector.writer.read(digest).or_else(previous).or_else(|| fs::read(manifest_path(collector, digest)).ok())?;
     verify_digest(bytes, Some(digest)).ok()
 }
 
-/// The manifest that a name currently resolves to. Docker Hub counts each GET of a manifest against its quota, but no HEAD.
-pub fn resolve(into: &Collector<'_>, from: &mut Repository<'_>, reference: &Reference) -> Result<Vec<u8>, Note> {
-    let which = reference.digest.as_ref().map(Digest::to_string).or_else(|| reference.tag.clone()).unwrap_or_default();
-    let digest = reference.digest.clone().or_else(|| into.hashes_before_copy.then(|| from.digest_of(&which)).flatten());
-    if let Some(bytes) = digest.and_then(|digest| cached_manifest(into, &digest)) {
+/// The manifest that a name currently resolves to. HEAD is tried first, because Docker Hub counts only GET requests
+/// against its rate limit.
+pub fn resolve(
+    collector: &Collector<'_>,
+    repository: &mut Repository<'_>,
+    reference: &Reference,
+) -> Result<Vec<u8>, Note> {
+    let tag_or_digest =
+        reference.digest.as_ref().map(Digest::to_string).or_else(|| reference.tag.clone()).unwrap_or_default();
+    let digest = reference
+        .digest
+        .clone()
+        .or_else(|| collector.hashes_before_copy.then(|| repository.digest_of(&tag_or_digest)).flatten());
+    if let Some(bytes) = digest.and_then(|digest| cached_manifest(collector, &digest)) {
         return Ok(bytes);
     }
-    let path = format!("manifests/{which}");
-    let bytes =
-        into.fetch(&mut |headers| from.get(&path, headers), reference.digest.as_ref(), oci::MAX_MANIFEST_BYTES)?;
+    let path = format!("manifests/{tag_or_digest}");
+    let bytes = collector.fetch(
+        &mut |headers| repository.get(&path, headers),
+        reference.digest.as_ref(),
+        oci::MAX_MANIFEST_BYTES,
+    )?;
     // The archive does not keep the original manifest of a chart.
-    fs::write(manifest_path(into, &hash::digest_bytes(&bytes)), &bytes).map_err(write_error)?;
+    fs::write(manifest_path(collector, &hash::digest_bytes(&bytes)), &bytes).map_err(write_error)?;
     Ok(bytes)
 }
 
-pub fn pull(into: &mut Collector<'_>, name: &str) -> Result<(), Note> {
+pub fn pull(collector: &mut Collector<'_>, name: &str) -> Result<(), Note> {
     let reference = Reference::parse(name)?;
-    let top = into.with_repository(&reference, |into, from| copy(into, from, &reference))?;
-    compare_platforms(into, name, &top);
-    into.register_image(reference.served(&top.digest), top)
+    let top = collector.with_repository(&reference, |collector, repository| copy(collector, repository, &reference))?;
+    compare_platforms(collector, name, &top);
+    collector.register_image(reference.served(&top.digest), top)
 }
 
-fn copy(into: &mut Collector<'_>, from: &mut Repository<'_>, reference: &Reference) -> Result<Descriptor, Note> {
-    let first = resolve(into, from, reference)?;
-    let top = Descriptor::new(Manifest::read(&first)?.kind(), into.store_blob(&first)?);
-    let (_, blobs) = oci::walk(&top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
-        let bytes = resolve(into, from, &Reference { digest: Some(digest.clone()), ..reference.clone() })?;
-        into.store_blob(&bytes).map(|_| bytes)
+fn copy(
+    collector: &mut Collector<'_>,
+    repository: &mut Repository<'_>,
+    reference: &Reference,
+) -> Result<Descriptor, Note> {
+    let first = resolve(collector, repository, reference)?;
+    let top = Descriptor::new(Manifest::read(&first)?.kind(), collector.store_blob(&first)?);
+    let (_, blobs) = oci::walk(&top, &collector.platforms.clone(), &mut |Descriptor { digest, .. }| {
+        let bytes = resolve(collector, repository, &Reference { digest: Some(digest.clone()), ..reference.clone() })?;
+        collector.store_blob(&bytes).map(|_| bytes)
     })?;
     for Descriptor { digest, size, .. } in blobs {
-        into.download(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(&digest), size)?;
+        collector.download(&mut |headers| repository.get(&format!("blobs/{digest}"), headers), Some(&digest), size)?;
     }
     Ok(top)
 }
 
-/// Warns if an image lacks a platform of the recipe. It is no error, because few sites run every image on every host.
-fn compare_platforms(into: &Collector<'_>, name: &str, top: &Descriptor) {
-    let Some(manifest) = into.writer.read(&top.digest).and_then(|bytes| Manifest::read(&bytes).ok()) else { return };
-    let own =
-        manifest.config.and_then(|config| serde_json::from_slice::<Platform>(&into.writer.read(&config.digest)?).ok());
-    let has: Vec<_> = manifest.manifests.into_iter().flatten().filter_map(|child| child.platform).chain(own).collect();
-    let missing: Vec<_> =
-        into.platforms.iter().filter(|name| !has.iter().any(|platform| platform.is(name))).cloned().collect();
-    if !has.is_empty() && !missing.is_empty() {
-        (into.options.on_warning)(
+/// Warns if an image lacks a platform of the recipe. This is not an error, because few sites run every image on every
+/// host.
+fn compare_platforms(collector: &Collector<'_>, name: &str, top: &Descriptor) {
+    let Some(manifest) = collector.writer.read(&top.digest).and_then(|bytes| Manifest::read(&bytes).ok()) else {
+        return;
+    };
+    let config_platform = manifest
+        .config
+        .and_then(|config| serde_json::from_slice::<Platform>(&collector.writer.read(&config.digest)?).ok());
+    let available: Vec<_> =
+        manifest.manifests.into_iter().flatten().filter_map(|child| child.platform).chain(config_platform).collect();
+    let missing: Vec<_> = collector
+        .platforms
+        .iter()
+        .filter(|name| !available.iter().any(|platform| platform.is(name)))
+        .cloned()
+        .collect();
+    if !available.is_empty() && !missing.is_empty() {
+        (collector.options.on_warning)(
             Note::new("bundle-item")
                 .with("item", name)
-                .with_note("why", &oci::missing_platform_error(&missing, has.iter())),
+                .with_note("why", &oci::missing_platform_error(&missing, available.iter())),
         );
     }
 }
@@ -112,8 +138,8 @@ impl Layout {
     }
 }
 
-pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
-    let (reference, path) = (Reference::parse(&archive.name)?, into.resolve_path(&archive.from));
+pub fn load(collector: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
+    let (reference, path) = (Reference::parse(&archive.name)?, collector.resolve_path(&archive.from));
     let layout = Layout::at(&path)?;
     let index = layout.open(archive::INDEX).and_then(|index| read_limited(oci::MAX_INDEX_BYTES, index));
     let all = Manifest::read(&index.map_err(|_| Note::new("bundle-no-layout"))?)?.manifests.unwrap_or_default();
@@ -133,24 +159,25 @@ pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
                 .map(|image| image.annotation(FULL_NAME).or(image.annotation(oci::NAME)).unwrap_or("-").to_owned());
             Note::new("bundle-which-image").with("names", wire::registry::abbreviated_list(&names.collect::<Vec<_>>()))
         })?;
-    let (_, blobs) = oci::walk(top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
+    let (_, blobs) = oci::walk(top, &collector.platforms.clone(), &mut |Descriptor { digest, .. }| {
         let name = archive::name_of(digest);
         let bytes = layout
             .open(&name)
             .and_then(|blob| read_limited(oci::MAX_MANIFEST_BYTES, blob))
             .map_err(read_error(&path.join(&name)))?;
-        verify_digest(bytes, Some(digest)).and_then(|bytes| into.store_blob(&bytes).map(|_| bytes))
+        verify_digest(bytes, Some(digest)).and_then(|bytes| collector.store_blob(&bytes).map(|_| bytes))
     })?;
     for Descriptor { digest, .. } in blobs {
         let name = archive::name_of(&digest);
-        if into.reuse_blob(&digest).is_none() {
-            into.add_stream(
+        if collector.reuse_blob(&digest).is_none() {
+            collector.add_stream(
                 &mut layout.open(&name).map_err(read_error(&path.join(&name)))?,
                 &path.join(&name),
                 Some(&digest),
             )?;
         }
     }
-    compare_platforms(into, &archive.name, top);
-    into.register_image(reference.served(&top.digest), Descriptor::new(&top.media_type, (top.digest.clone(), top.size)))
+    compare_platforms(collector, &archive.name, top);
+    collector
+        .register_image(reference.served(&top.digest), Descriptor::new(&top.media_type, (top.digest.clone(), top.size)))
 }

@@ -18,7 +18,7 @@ use crate::bundles::reference::Reference;
 use crate::bundles::write_error;
 
 /// Adds the binaries, and returns the images that the caller must add.
-pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>, Note> {
+pub fn add(collector: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>, Note> {
     let version = format!("v{}", wanted.version.trim().trim_start_matches('v'));
     let numbers: Vec<_> = version[1..].split('.').map(str::parse::<u32>).collect();
     if !matches!(numbers[..], [Ok(1), Ok(minor), Ok(_)] if model::Kubernetes::MINORS.contains(&minor)) {
@@ -30,53 +30,53 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
     }
     let repository = wanted.image_repository.as_deref().unwrap_or(model::Kubernetes::IMAGES).trim_end_matches('/');
     Reference::parse(&format!("{repository}/{}", wire::kubernetes::PAUSE))?;
-    for platform in into.platforms.clone() {
+    for platform in collector.platforms.clone() {
         for name in PROGRAMS {
             let path = program(&version, platform.split('/').nth(1).unwrap_or_default(), name);
-            let (source, client) = (format!("{from}/{path}"), into.client.clone());
-            let sum = fetch_checksum(into, &source)?;
+            let (source, client) = (format!("{from}/{path}"), collector.client.clone());
+            let checksum = fetch_checksum(collector, &source)?;
             let blob = if is_url(from) {
-                into.download(&mut |headers| client.get(&source, headers), Some(&sum), u64::MAX)?
+                collector.download(&mut |headers| client.get(&source, headers), Some(&checksum), u64::MAX)?
             } else {
-                into.add_file(&into.resolve_path(&source), Some(&sum))?
+                collector.add_file(&collector.resolve_path(&source), Some(&checksum))?
             };
-            into.register_file(format!("{FILES}{FOLDER}/{path}"), blob)?;
-            let blob = into.add_bytes(sum.hex().as_bytes())?;
-            into.register_file(format!("{FILES}{FOLDER}/{path}.sha256"), blob)?;
+            collector.register_file(format!("{FILES}{FOLDER}/{path}"), blob)?;
+            let blob = collector.add_bytes(checksum.hex().as_bytes())?;
+            collector.register_file(format!("{FILES}{FOLDER}/{path}.sha256"), blob)?;
         }
     }
     let listed = list_images(
-        into,
+        collector,
         &format!("{from}/{}", program(&version, wire::Architecture::NATIVE.debian(), "kubeadm")),
         &version,
         repository,
     )?;
     Ok(images(&listed, repository, true)
         .into_iter()
-        .filter(|image| !into.options.recipe.has_archive_of(image))
+        .filter(|image| !collector.options.recipe.has_archive_of(image))
         .collect())
 }
 
 /// Reads a binary's published `.sha256` file.
-fn fetch_checksum(into: &Collector<'_>, program: &str) -> Result<Digest, Note> {
-    let source = format!("{program}.sha256");
-    let text = if is_url(program) {
-        into.fetch(&mut |headers| into.client.get(&source, headers), None, 1024)?
+fn fetch_checksum(collector: &Collector<'_>, binary: &str) -> Result<Digest, Note> {
+    let source = format!("{binary}.sha256");
+    let text = if is_url(binary) {
+        collector.fetch(&mut |headers| collector.client.get(&source, headers), None, 1024)?
     } else {
-        fs::read(into.resolve_path(&source)).map_err(read_error(&into.resolve_path(&source)))?
+        fs::read(collector.resolve_path(&source)).map_err(read_error(&collector.resolve_path(&source)))?
     };
     let hex = String::from_utf8_lossy(&text).split_whitespace().next().unwrap_or_default().to_ascii_lowercase();
     Digest::from_hex(&hex).ok_or_else(|| Note::new("bundle-sha256"))
 }
 
 /// Verifies the kubeadm for this machine, and runs it to list the images.
-fn list_images(into: &Collector<'_>, source: &str, version: &str, repository: &str) -> Result<String, Note> {
-    let (expected, kubeadm) = (fetch_checksum(into, source)?, into.work.join("kubeadm"));
+fn list_images(collector: &Collector<'_>, source: &str, version: &str, repository: &str) -> Result<String, Note> {
+    let (expected, kubeadm) = (fetch_checksum(collector, source)?, collector.work.join("kubeadm"));
     let _ = fs::remove_file(&kubeadm);
     if is_url(source) {
-        download::to_file(&mut |headers| into.client.get(source, headers), &kubeadm, false, u64::MAX)?;
+        download::to_file(&mut |headers| collector.client.get(source, headers), &kubeadm, false, u64::MAX)?;
     } else {
-        fs::copy(into.resolve_path(source), &kubeadm).map_err(read_error(&into.resolve_path(source)))?;
+        fs::copy(collector.resolve_path(source), &kubeadm).map_err(read_error(&collector.resolve_path(source)))?;
     }
     let (found, _) =
         File::open(&kubeadm).and_then(|mut file| net::hash::digest_reader(&mut file)).map_err(write_error)?;

@@ -1,4 +1,4 @@
-//! Registry mirrors, written as in the cluster file. An image keeps its own name whichever server supplies it.
+//! Registry mirrors, written as in the cluster file. An image keeps its name, regardless of which server supplies it.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,10 @@ pub struct Mirror(Url);
 
 impl Mirror {
     /// The recipe's mirrors, by registry.
-    pub fn parse_all(written: &BTreeMap<String, String>) -> Result<BTreeMap<String, Self>, Note> {
+    pub fn parse_all(configured: &BTreeMap<String, String>) -> Result<BTreeMap<String, Self>, Note> {
         let parse = |(registry, url): (&String, &String)| {
             let registry = registry.to_ascii_lowercase();
-            // Images name Docker Hub `docker.io`, whichever of its servers the recipe names.
+            // Image references use `docker.io`, so the other names of Docker Hub are normalized to it.
             let registry = if [DOCKER_HUB_SERVER, "index.docker.io"].contains(&registry.as_str()) {
                 DOCKER_HUB.to_owned()
             } else {
@@ -34,7 +34,7 @@ impl Mirror {
                 _ => Err(Note::new(code::BUNDLE_MIRROR).with("registry", redact_url(&registry))),
             }
         };
-        written.iter().map(parse).collect()
+        configured.iter().map(parse).collect()
     }
 
     pub fn is_plain_http(&self) -> bool {
@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_name_of_docker_hub_selects_its_mirror() {
+    fn every_docker_hub_alias_selects_its_mirror() {
         for name in ["docker.io", "index.docker.io", "registry-1.docker.io"] {
             let mirrors = Mirror::parse_all(&[(name.to_owned(), "mirror.example.com".to_owned())].into()).unwrap();
             assert!(mirrors.contains_key(DOCKER_HUB), "{name}");

@@ -1,4 +1,4 @@
-//! The parameters of creating a bundle.
+//! The options of `bundle create`.
 
 use std::path::{Path, PathBuf};
 
@@ -9,7 +9,6 @@ use wire::Note;
 
 use crate::bundles::recipe::Recipe;
 
-/// The inputs and output of `bundle create`.
 pub struct CreateOptions<'o> {
     pub recipe: &'o Recipe,
     /// The cluster that was added to the recipe, with the inputs of its platform.
@@ -23,13 +22,12 @@ pub struct CreateOptions<'o> {
     pub helm_repositories: &'o Path,
     pub output: &'o Path,
     pub part_size: Option<u64>,
-    /// The previous bundle, whose blobs are left out.
+    /// The previous bundle, whose blobs are omitted.
     pub previous: Option<&'o Bundle>,
     pub key: &'o Key,
     pub key_file: &'o Path,
     pub now_s: i64,
     /// Called before each item is fetched.
     pub on_item: &'o dyn Fn(&str),
-    /// Called with each warning.
     pub on_warning: &'o dyn Fn(Note),
 }

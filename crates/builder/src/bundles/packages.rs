@@ -53,10 +53,10 @@ fn local_sources(_: Option<&str>) -> Result<String, Note> {
 }
 
 impl Apt {
-    pub fn new(into: &Collector<'_>, wanted: &Packages, architecture: Architecture) -> Result<Self, Note> {
+    pub fn new(collector: &Collector<'_>, wanted: &Packages, architecture: Architecture) -> Result<Self, Note> {
         let architecture = architecture.debian();
-        let directory = std::path::absolute(into.work.join(format!("apt-{architecture}"))).map_err(write_error)?;
-        let (name, sources) = match wanted.sources.as_ref().map(|path| into.resolve_path(path)) {
+        let directory = std::path::absolute(collector.work.join(format!("apt-{architecture}"))).map_err(write_error)?;
+        let (name, sources) = match wanted.sources.as_ref().map(|path| collector.resolve_path(path)) {
             Some(path) => {
                 let text = fs::read_to_string(&path).map_err(read_error(&path))?;
                 (if text.lines().any(|line| line.starts_with("Types:")) { "from.sources" } else { "from.list" }, text)
@@ -81,16 +81,16 @@ impl Apt {
         apt.run("apt-get", &["update"], &[], &apt.directory).map(|_| apt)
     }
 
-    fn run(&self, program: &str, words: &[&str], names: &[String], within: &Path) -> Result<String, Note> {
+    fn run(&self, program: &str, args: &[&str], names: &[String], working_dir: &Path) -> Result<String, Note> {
         let mut command = Command::new(program);
-        command.arg("-q").arg("-c").arg(self.directory.join("apt.conf")).args(words).arg("--").args(names);
-        let output = command.current_dir(within).env("LC_ALL", "C").stdin(Stdio::null()).output();
+        command.arg("-q").arg("-c").arg(self.directory.join("apt.conf")).args(args).arg("--").args(names);
+        let output = command.current_dir(working_dir).env("LC_ALL", "C").stdin(Stdio::null()).output();
         let output = output.map_err(|error| apt_error(format!("{program}: {error}")))?;
-        let (printed, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+        let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
         if output.status.success() {
-            return Ok(printed.into_owned());
+            return Ok(stdout.into_owned());
         }
-        let unmet = printed.lines().filter(|line| line.contains("Depends: ") || line.contains("Conflicts: "));
+        let unmet = stdout.lines().filter(|line| line.contains("Depends: ") || line.contains("Conflicts: "));
         let errors = stderr.lines().filter_map(|line| line.strip_prefix("E: "));
         Err(apt_error(unmet.chain(errors).take(4).map(str::trim).collect::<Vec<_>>().join("; ")))
     }
@@ -103,73 +103,74 @@ impl Apt {
             names,
             &self.directory,
         )?;
-        let exact = |line: &str| {
+        let parse_line = |line: &str| {
             let (name, rest) = line.strip_prefix("Inst ")?.split_once(" (")?;
             Some(format!("{name}={}", rest.split(' ').next()?))
         };
-        Ok(simulation.lines().filter_map(exact).collect())
+        Ok(simulation.lines().filter_map(parse_line).collect())
     }
 
-    pub fn fetch(&self, into: &mut Collector<'_>, exact: &BTreeSet<String>) -> Result<Vec<Stanza>, Note> {
-        if exact.is_empty() {
+    pub fn fetch(&self, collector: &mut Collector<'_>, versioned: &BTreeSet<String>) -> Result<Vec<Stanza>, Note> {
+        if versioned.is_empty() {
             return Ok(vec![]);
         }
-        let shown = self.run("apt-cache", &["show"], &exact.iter().cloned().collect::<Vec<_>>(), &self.directory)?;
+        let shown =
+            self.run("apt-cache", &["show"], &versioned.iter().cloned().collect::<Vec<_>>(), &self.directory)?;
         let all = shown.split("\n\n").map(|paragraph| Stanza(paragraph.trim().to_owned()));
         let all: BTreeMap<_, _> =
-            all.map(|listed| (listed.exact(), listed)).filter(|(name, _)| exact.contains(name)).collect();
+            all.map(|stanza| (stanza.exact(), stanza)).filter(|(name, _)| versioned.contains(name)).collect();
         let digest =
-            |listed: &Stanza| Digest::from_hex(listed.field("SHA256")).ok_or_else(|| apt_error(listed.exact()));
+            |stanza: &Stanza| Digest::from_hex(stanza.field("SHA256")).ok_or_else(|| apt_error(stanza.exact()));
         let (mut batch, mut bytes) = (Vec::new(), 0);
-        for listed in all.values() {
-            if into.reuse_blob(&digest(listed)?).is_none() {
-                batch.push(listed.exact());
-                bytes += listed.field("Size").parse().unwrap_or(BATCH_BYTES);
+        for stanza in all.values() {
+            if collector.reuse_blob(&digest(stanza)?).is_none() {
+                batch.push(stanza.exact());
+                bytes += stanza.field("Size").parse().unwrap_or(BATCH_BYTES);
             }
             if bytes >= BATCH_BYTES {
-                self.download(into, &std::mem::take(&mut batch))?;
+                self.download(collector, &std::mem::take(&mut batch))?;
                 bytes = 0;
             }
         }
-        self.download(into, &batch)?;
-        let place = |listed: Stanza| {
-            let blob = into.reuse_blob(&digest(&listed)?).ok_or_else(|| apt_error(listed.exact()))?;
+        self.download(collector, &batch)?;
+        let register = |stanza: Stanza| {
+            let blob = collector.reuse_blob(&digest(&stanza)?).ok_or_else(|| apt_error(stanza.exact()))?;
             let (upstream_path, version) =
-                (listed.field("Filename"), listed.field("Version").rsplit(':').next().unwrap_or_default());
-            let ours = format!("pool/{}_{version}_{}.deb", listed.field("Package"), listed.field("Architecture"));
-            into.register_file(format!("{PACKAGES}{ours}"), blob)?;
-            Ok(Stanza(listed.0.replace(&format!("\nFilename: {upstream_path}"), &format!("\nFilename: {ours}"))))
+                (stanza.field("Filename"), stanza.field("Version").rsplit(':').next().unwrap_or_default());
+            let pool_path = format!("pool/{}_{version}_{}.deb", stanza.field("Package"), stanza.field("Architecture"));
+            collector.register_file(format!("{PACKAGES}{pool_path}"), blob)?;
+            Ok(Stanza(stanza.0.replace(&format!("\nFilename: {upstream_path}"), &format!("\nFilename: {pool_path}"))))
         };
-        all.into_values().map(place).collect()
+        all.into_values().map(register).collect()
     }
 
-    fn download(&self, into: &mut Collector<'_>, exact: &[String]) -> Result<(), Note> {
+    fn download(&self, collector: &mut Collector<'_>, versioned: &[String]) -> Result<(), Note> {
         let folder = self.directory.join("fetched");
         let _ = fs::remove_dir_all(&folder);
-        if exact.is_empty() {
+        if versioned.is_empty() {
             return Ok(());
         }
         fs::create_dir(&folder).map_err(write_error)?;
-        self.run("apt-get", &["download"], exact, &folder)?;
+        self.run("apt-get", &["download"], versioned, &folder)?;
         let mut files: Vec<_> = fs::read_dir(&folder).map_err(write_error)?.flatten().map(|file| file.path()).collect();
         files.sort();
-        files
-            .iter()
-            .try_for_each(|path| into.add_file(path, None).and_then(|_| fs::remove_file(path).map_err(write_error)))
+        files.iter().try_for_each(|path| {
+            collector.add_file(path, None).and_then(|_| fs::remove_file(path).map_err(write_error))
+        })
     }
 }
 
 /// Adds the repository's index. Every bundle has one, even without packages, because apt on the hosts requests it.
-pub fn repository(into: &mut Collector<'_>, packages: &[Stanza]) -> Result<(), Note> {
+pub fn repository(collector: &mut Collector<'_>, packages: &[Stanza]) -> Result<(), Note> {
     // A package for all architectures is listed once.
     let mut seen = BTreeSet::new();
-    let unique = packages.iter().filter(|listed| seen.insert(listed.field("Filename").to_owned()));
-    let list = unique.fold(String::new(), |list, listed| list + &listed.0 + "\n\n");
-    let (digest, size) = into.add_bytes(list.as_bytes())?;
+    let unique = packages.iter().filter(|stanza| seen.insert(stanza.field("Filename").to_owned()));
+    let list = unique.fold(String::new(), |list, stanza| list + &stanza.0 + "\n\n");
+    let (digest, size) = collector.add_bytes(list.as_bytes())?;
     // The date is fixed: apt rejects an earlier one, which would prevent a rollback to the previous generation.
     let mut release = format!("Origin: Quorate\nLabel: Quorate\nDate: {}\nSHA256:\n", signer::RELEASE_DATE);
     let _ = writeln!(release, " {} {size} Packages", digest.hex());
-    let signed = into.add_bytes(signer::in_release(into.options.key.pair(), &release).as_bytes())?;
-    into.register_file(format!("{PACKAGES}Packages"), (digest, size))?;
-    into.register_file(format!("{PACKAGES}InRelease"), signed)
+    let signed = collector.add_bytes(signer::in_release(collector.options.key.pair(), &release).as_bytes())?;
+    collector.register_file(format!("{PACKAGES}Packages"), (digest, size))?;
+    collector.register_file(format!("{PACKAGES}InRelease"), signed)
 }

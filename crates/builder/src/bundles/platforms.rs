@@ -11,11 +11,11 @@ const ARCHITECTURES: [&str; 14] = [
 
 /// A misspelled platform would leave its packages out of the bundle, which is noticed only at the air-gapped site.
 pub(super) fn check(platforms: &[String]) -> Result<(), Note> {
-    let unknown = platforms.iter().find(|written| !is_known(&oci::platform(written)));
-    unknown.map_or(Ok(()), |written| Err(Note::new("bundle-bad-platform").with("platform", written.escape_debug())))
+    let unknown = platforms.iter().find(|input| !is_known(&oci::platform(input)));
+    unknown.map_or(Ok(()), |input| Err(Note::new("bundle-bad-platform").with("platform", input.escape_debug())))
 }
 
-/// Whether it has the form `OS/ARCHITECTURE[/VARIANT]`.
+/// Whether the platform has the form `OS/ARCHITECTURE[/VARIANT]`.
 fn is_known(platform: &str) -> bool {
     let parts: Vec<&str> = platform.split('/').collect();
     let is_word = |part: &&str| !part.is_empty() && part.chars().all(|c| c.is_ascii_alphanumeric() || c == '.');
@@ -28,11 +28,11 @@ mod tests {
 
     #[test]
     fn a_misspelled_platform_is_refused() {
-        for written in ["x86_64", "ARM64", "linux/aarch64", "linux/arm/v7", "s390x", "windows/amd64"] {
-            assert!(check(&[written.to_owned()]).is_ok(), "{written}");
+        for input in ["x86_64", "ARM64", "linux/aarch64", "linux/arm/v7", "s390x", "windows/amd64"] {
+            assert!(check(&[input.to_owned()]).is_ok(), "{input}");
         }
-        for written in ["x86-64", "all", "", "linux/", "amd64 arm64", "linux/amd64,linux/arm64", "linux/arm64/v8/x"] {
-            assert!(check(&["arm64".to_owned(), written.to_owned()]).is_err(), "{written}");
+        for input in ["x86-64", "all", "", "linux/", "amd64 arm64", "linux/amd64,linux/arm64", "linux/arm64/v8/x"] {
+            assert!(check(&["arm64".to_owned(), input.to_owned()]).is_err(), "{input}");
         }
     }
 }

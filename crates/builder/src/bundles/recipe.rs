@@ -13,13 +13,13 @@ use crate::bundles::reference::Reference;
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Recipe {
-    /// What `status` calls the bundle, such as `site 2026-12`.
+    /// The bundle's name in `status`, such as `site 2026-12`.
     pub name: String,
-    /// A cluster file, whose needs are added to the other keys.
+    /// A cluster file, whose requirements are added to the recipe.
     pub cluster: Option<PathBuf>,
     #[serde(default)]
     pub platform: PlatformSources,
-    /// For container images, Kubernetes and packages; this machine's if there is none.
+    /// The platforms of container images, Kubernetes and packages. Defaults to this machine's.
     #[serde(default)]
     pub platforms: Vec<String>,
     /// Images to pull from registries.
@@ -33,10 +33,10 @@ pub struct Recipe {
     #[serde(default, deserialize_with = "with_shorthand")]
     pub files: Vec<File>,
     pub packages: Option<Packages>,
-    /// Releases of Kubernetes, each with its programs and images, and the packages that nodes need.
+    /// Releases of Kubernetes, each with its binaries and images, and the packages that nodes need.
     #[serde(default)]
     pub kubernetes: Vec<Kubernetes>,
-    /// Images of `quorate engines build`, one for each architecture.
+    /// Engine images from `quorate engines build`, one per architecture.
     #[serde(default, deserialize_with = "engine_images")]
     pub engines: Vec<String>,
     /// CA certificates to trust in addition to this machine's.
@@ -50,7 +50,7 @@ pub struct Recipe {
 }
 
 impl Recipe {
-    /// Whether the image is among its archives, and must not be pulled.
+    /// Whether the image is among the recipe's archives, so it must not be pulled.
     pub(super) fn has_archive_of(&self, image: &str) -> bool {
         self.archives.iter().any(|archive| Reference::parse(&archive.name) == Reference::parse(image))
     }
@@ -102,7 +102,7 @@ pub struct Upstream {
 #[serde(deny_unknown_fields)]
 pub struct Archive {
     pub from: PathBuf,
-    /// The image's name, which also chooses among several.
+    /// The image's name, which also selects one if the layout has several.
     #[serde(rename = "as")]
     pub name: String,
 }
@@ -121,7 +121,7 @@ pub struct Chart {
 pub struct File {
     /// A local file or directory, or a URL.
     pub from: String,
-    /// Its path below `files/`. Defaults to its own name.
+    /// Its path below `files/`. Defaults to the source's base name.
     #[serde(rename = "as")]
     pub name: Option<String>,
     pub sha256: Option<String>,
@@ -134,11 +134,11 @@ pub struct Packages {
     pub names: Vec<String>,
     /// The Debian release. Defaults to bookworm.
     pub release: Option<String>,
-    /// An apt source list, in place of this machine's own.
+    /// An apt source list, instead of this machine's.
     pub sources: Option<PathBuf>,
 }
 
-/// A key without a value counts as absent.
+/// A key without a value is treated as absent.
 fn engine_images<'de, D: Deserializer<'de>>(value: D) -> Result<Vec<String>, D::Error> {
     #[derive(Deserialize)]
     #[serde(transparent)]
@@ -147,7 +147,8 @@ fn engine_images<'de, D: Deserializer<'de>>(value: D) -> Result<Vec<String>, D::
     Ok(Option::<Paths>::deserialize(value)?.map(|Paths(paths)| paths).unwrap_or_default())
 }
 
-/// A list in which `a` stands for `{ from: a }`. Unlike an untagged enum, it keeps the errors of the keys.
+/// A list in which `a` stands for `{ from: a }`. Unlike an untagged enum, it preserves the error messages for invalid
+/// keys.
 fn with_shorthand<'de, D: Deserializer<'de>, T: Deserialize<'de>>(list: D) -> Result<Vec<T>, D::Error> {
     struct Entry<T>(T);
     struct ShorthandVisitor<T>(PhantomData<T>);

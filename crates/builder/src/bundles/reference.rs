@@ -17,9 +17,9 @@ pub struct Reference {
 
 impl Reference {
     pub fn parse(text: &str) -> Result<Self, Note> {
-        let wrong = || Note::new("bundle-image-name");
+        let invalid = || Note::new("bundle-image-name");
         let (name, digest) = match text.split_once('@') {
-            Some((name, digest)) => (name, Some(Digest::try_from(digest.to_owned()).map_err(|_| wrong())?)),
+            Some((name, digest)) => (name, Some(Digest::try_from(digest.to_owned()).map_err(|_| invalid())?)),
             None => (text, None),
         };
         let (name, tag) = match name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')) {
@@ -32,15 +32,15 @@ impl Reference {
             if registry == DOCKER_HUB && !path.contains('/') { format!("library/{path}") } else { path.to_owned() };
         let reference =
             Self { registry: registry.to_ascii_lowercase(), repository, tag: tag.map(str::to_owned), digest };
-        (is_repository(&reference.place()) && tag.is_none_or(is_tag)).then_some(reference).ok_or_else(wrong)
+        (is_repository(&reference.place()) && tag.is_none_or(is_tag)).then_some(reference).ok_or_else(invalid)
     }
 
-    /// Its repository at the pair.
+    /// The image's repository on the bootstrap pair.
     pub fn place(&self) -> String {
         format!("{}/{}", components::registry::folder(&self.registry), self.repository)
     }
 
-    /// Its name at the pair, once its manifest is known.
+    /// The name under which the bootstrap pair serves the image with this manifest.
     pub fn served(&self, manifest: &Digest) -> String {
         self.tag
             .as_ref()
@@ -57,22 +57,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_read_as_runtimes_read_them() {
+    fn references_are_normalized_like_container_runtimes_do() {
         let digest = Digest::new([1; 32]);
         let served = |text: &str| Reference::parse(text).ok().map(|reference| reference.served(&digest));
-        for (written, expected) in [
+        for (input, expected) in [
             ("web".to_owned(), format!("{DOCKER_HUB}/library/web:latest")),
             ("team/web:1".to_owned(), format!("{DOCKER_HUB}/team/web:1")),
             ("Hub.example.com:5000/a/b".to_owned(), "hub.example.com-5000/a/b:latest".to_owned()),
             (format!("localhost/a@{digest}"), format!("localhost/a@{digest}")),
             (format!("localhost/a:2@{digest}"), "localhost/a:2".to_owned()),
         ] {
-            assert_eq!(served(&written), Some(expected));
+            assert_eq!(served(&input), Some(expected));
         }
-        for wrong in
+        for invalid in
             ["", "Web", "https://example.com/a", "a.example/../b", "a:", "a@sha256:12", "a b", "u:p@a.example/b"]
         {
-            assert_eq!(served(wrong), None, "{wrong}");
+            assert_eq!(served(invalid), None, "{invalid}");
         }
     }
 

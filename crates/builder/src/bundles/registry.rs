@@ -29,9 +29,9 @@ pub struct Repository<'c> {
     authorization: Option<Secret>,
 }
 
-/// The account that `docker login` or `podman login` has saved.
+/// The credentials that `docker login` or `podman login` has saved.
 fn account(logins: &[PathBuf], registry: &str) -> Option<Secret> {
-    let is_it = |key: &str| {
+    let matches_registry = |key: &str| {
         let server = key.rsplit("://").next().unwrap_or_default().split('/').next().unwrap_or_default();
         server == registry
             || (registry == DOCKER_HUB
@@ -39,7 +39,7 @@ fn account(logins: &[PathBuf], registry: &str) -> Option<Secret> {
     };
     logins.iter().find_map(|path| {
         let saved: Value = serde_json::from_slice(&std::fs::read(path).ok()?).ok()?;
-        let mut accounts = saved.get("auths")?.as_object()?.iter().filter(|(key, _)| is_it(key));
+        let mut accounts = saved.get("auths")?.as_object()?.iter().filter(|(key, _)| matches_registry(key));
         let auth = accounts.find_map(|(_, entry)| {
             entry.get("auth")?.as_str().filter(|auth| !auth.is_empty() && STANDARD.decode(auth).is_ok())
         })?;
@@ -47,14 +47,14 @@ fn account(logins: &[PathBuf], registry: &str) -> Option<Secret> {
     })
 }
 
-/// `Bearer realm="…",service="…"`: the scheme, and its parameters. Commas in quotes are text.
+/// Parses a `WWW-Authenticate` header into its scheme and parameters. Quoted values may contain commas.
 fn challenge(header: &str) -> (String, BTreeMap<String, String>) {
     let (scheme, mut rest) = header.trim().split_once(' ').unwrap_or((header, ""));
     let mut parameters = BTreeMap::new();
-    while let Some((name, behind)) = rest.split_once('=') {
-        let (value, after) = match behind.strip_prefix('"') {
+    while let Some((name, remainder)) = rest.split_once('=') {
+        let (value, after) = match remainder.strip_prefix('"') {
             Some(quoted) => quoted.split_once('"').unwrap_or((quoted, "")),
-            None => behind.split_once(',').unwrap_or((behind, "")),
+            None => remainder.split_once(',').unwrap_or((remainder, "")),
         };
         parameters.insert(name.trim_matches([',', ' ']).to_ascii_lowercase(), value.to_owned());
         rest = after;
@@ -63,27 +63,33 @@ fn challenge(header: &str) -> (String, BTreeMap<String, String>) {
 }
 
 impl<'c> Repository<'c> {
-    pub fn new(client: &'c Client<'c>, of: &Reference, plain: bool, logins: &[PathBuf]) -> Self {
+    pub fn new(client: &'c Client<'c>, reference: &Reference, is_plain_http: bool, logins: &[PathBuf]) -> Self {
         Self {
             client,
-            url: format!("{}://{}/v2/{}", if plain { "http" } else { "https" }, of.server(), of.repository),
-            registry: of.registry.clone(),
-            scope: format!("repository:{}:pull", of.repository),
+            url: format!(
+                "{}://{}/v2/{}",
+                if is_plain_http { "http" } else { "https" },
+                reference.server(),
+                reference.repository
+            ),
+            registry: reference.registry.clone(),
+            scope: format!("repository:{}:pull", reference.repository),
             query: String::new(),
-            account: account(logins, &of.registry),
+            account: account(logins, &reference.registry),
             authorization: None,
         }
     }
 
-    /// Names the upstream registry in each request, as containerd does. A mirror of several registries needs it.
+    /// Sends the upstream registry's name with each request, as containerd does. A mirror of several registries needs
+    /// it.
     pub fn with_upstream(self, upstream: &str) -> Self {
         let query = form_urlencoded::Serializer::new(String::new()).append_pair("ns", upstream).finish();
         Self { query: format!("?{query}"), ..self }
     }
 
-    /// `what`: such as `manifests/1.0`.
-    pub fn get(&mut self, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
-        self.request(&Method::GET, what, headers)
+    /// `path` is relative to the repository, such as `manifests/1.0`.
+    pub fn get(&mut self, path: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+        self.request(&Method::GET, path, headers)
     }
 
     /// The digest that a tag points to, by a HEAD request. `None` if the registry does not report it.
@@ -93,21 +99,21 @@ impl<'c> Repository<'c> {
         Digest::try_from(digest.to_str().ok()?.to_owned()).ok()
     }
 
-    fn request(&mut self, method: &Method, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
-        let mut answer = self.send(method, what, headers)?;
-        if answer.status() == 401 {
-            let header = answer.headers().get("www-authenticate").and_then(|value| value.to_str().ok());
+    fn request(&mut self, method: &Method, path: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+        let mut response = self.send(method, path, headers)?;
+        if response.status() == 401 {
+            let header = response.headers().get("www-authenticate").and_then(|value| value.to_str().ok());
             self.authorization = Some(self.log_in(header.unwrap_or_default())?);
-            answer = self.send(method, what, headers)?;
+            response = self.send(method, path, headers)?;
         }
-        if [401, 403].contains(&answer.status().as_u16()) { Err(self.access_denied_error()) } else { Ok(answer) }
+        if [401, 403].contains(&response.status().as_u16()) { Err(self.access_denied_error()) } else { Ok(response) }
     }
 
-    fn send(&self, method: &Method, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+    fn send(&self, method: &Method, path: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
         let mut headers = headers.to_vec();
         headers.push(("accept", format!("{}, */*;q=0.1", net::registry::Client::ACCEPT)));
         headers.extend(self.authorization.as_ref().map(|value| ("authorization", value.expose().to_owned())));
-        self.client.request(method, &format!("{}/{what}{}", self.url, self.query), &headers)
+        self.client.request(method, &format!("{}/{path}{}", self.url, self.query), &headers)
     }
 
     fn access_denied_error(&self) -> Note {
@@ -142,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_challenge_is_read_with_commas_in_its_values() {
+    fn a_www_authenticate_header_with_quoted_commas_is_parsed() {
         let (scheme, parameters) =
             challenge(r#"Bearer realm="https://a.example/t?x=1", Service=hub,scope="repository:a:pull,push""#);
         let parameters: Vec<_> = parameters.iter().map(|(name, value)| format!("{name} {value}")).collect();

@@ -11,42 +11,42 @@ use crate::bundles::collector::Collector;
 use crate::bundles::download::is_url;
 use crate::bundles::recipe::Upstream;
 
-/// The projects that the recipe names, each with its version as it is written.
+/// The projects that the recipe lists, each with its unparsed version.
 pub fn requested_projects(upstream: &Upstream) -> impl Iterator<Item = (Project, &str)> {
     let versions = [&upstream.etcd, &upstream.containerd, &upstream.runc, &upstream.cni_plugins];
     Project::ALL.into_iter().zip(versions).filter_map(|(project, version)| Some((project, version.as_deref()?)))
 }
 
-pub fn add(into: &mut Collector<'_>, project: Project, version: &str, from: Option<&str>) -> Result<(), Note> {
+pub fn add(collector: &mut Collector<'_>, project: Project, version: &str, from: Option<&str>) -> Result<(), Note> {
     let version = model::Version::parse(version).ok_or_else(|| Note::new("bundle-upstream-version"))?.to_string();
     let from = from.unwrap_or(ORIGIN).trim_end_matches('/');
     if from.starts_with("http://") {
         return Err(Note::new("bundle-kubernetes-plain"));
     }
-    for platform in into.platforms.clone() {
+    for platform in collector.platforms.clone() {
         let asset = project.asset(&version, platform.split('/').nth(1).unwrap_or_default());
-        let (source, client) = (format!("{from}/{}", asset.path), into.client.clone());
-        let (checksums, sum) = fetch_checksums(into, &asset, from)?;
+        let (source, client) = (format!("{from}/{}", asset.path), collector.client.clone());
+        let (checksums, checksum) = fetch_checksums(collector, &asset, from)?;
         let blob = if is_url(from) {
-            into.download(&mut |headers| client.get(&source, headers), Some(&sum), u64::MAX)?
+            collector.download(&mut |headers| client.get(&source, headers), Some(&checksum), u64::MAX)?
         } else {
-            into.add_file(&into.resolve_path(&source), Some(&sum))?
+            collector.add_file(&collector.resolve_path(&source), Some(&checksum))?
         };
-        into.register_file(format!("{FILES}{FOLDER}/{}", asset.path), blob)?;
-        let blob = into.add_bytes(&checksums)?;
-        into.register_file(format!("{FILES}{FOLDER}/{}", asset.checksums), blob)?;
+        collector.register_file(format!("{FILES}{FOLDER}/{}", asset.path), blob)?;
+        let blob = collector.add_bytes(&checksums)?;
+        collector.register_file(format!("{FILES}{FOLDER}/{}", asset.checksums), blob)?;
     }
     Ok(())
 }
 
 /// An asset's checksum file, and its checksum in that file.
-pub fn fetch_checksums(into: &Collector<'_>, asset: &Asset, from: &str) -> Result<(Vec<u8>, Digest), Note> {
+pub fn fetch_checksums(collector: &Collector<'_>, asset: &Asset, from: &str) -> Result<(Vec<u8>, Digest), Note> {
     let source = format!("{from}/{}", asset.checksums);
     let checksums = if is_url(from) {
-        into.fetch(&mut |headers| into.client.get(&source, headers), None, Asset::CHECKSUMS_LIMIT)?
+        collector.fetch(&mut |headers| collector.client.get(&source, headers), None, Asset::CHECKSUMS_LIMIT)?
     } else {
-        fs::read(into.resolve_path(&source)).map_err(read_error(&into.resolve_path(&source)))?
+        fs::read(collector.resolve_path(&source)).map_err(read_error(&collector.resolve_path(&source)))?
     };
-    let sum = asset.checksum(&String::from_utf8_lossy(&checksums)).and_then(|hex| Digest::from_hex(&hex));
-    Ok((checksums, sum.ok_or_else(|| Note::new("bundle-upstream-unlisted").with("file", &asset.path))?))
+    let checksum = asset.checksum(&String::from_utf8_lossy(&checksums)).and_then(|hex| Digest::from_hex(&hex));
+    Ok((checksums, checksum.ok_or_else(|| Note::new("bundle-upstream-unlisted").with("file", &asset.path))?))
 }

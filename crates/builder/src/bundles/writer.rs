@@ -20,11 +20,11 @@ pub struct Writer {
 
 impl Writer {
     pub fn resume(parts: Parts) -> io::Result<Self> {
-        let whole = |entry: Entry| {
+        let verify_entry = |entry: Entry| {
             let found = hash::digest_reader(&mut parts.read(entry.at, entry.size)).ok()?.0;
             (entry.blob()? == found).then_some((found, entry))
         };
-        let blobs: BTreeMap<_, _> = archive::entries(&parts).map_while(|entry| whole(entry.ok()?)).collect();
+        let blobs: BTreeMap<_, _> = archive::entries(&parts).map_while(|entry| verify_entry(entry.ok()?)).collect();
         let end = blobs.values().map(Entry::end).max().unwrap_or(0);
         parts.truncate(end)?;
         Ok(Self { parts, blobs, end })
@@ -45,13 +45,14 @@ impl Writer {
         })
     }
 
-    /// Adds the reader's content as a blob, unless it is a duplicate. The inner error is the reader's.
-    pub fn add(&mut self, from: &mut dyn Read) -> Result<io::Result<(Digest, u64)>, Note> {
-        let (mut at, mut failed) = (self.end + BLOCK, None);
+    /// Adds the reader's content as a blob, unless it is a duplicate. The inner error is a read error, the outer one a
+    /// write error.
+    pub fn add(&mut self, reader: &mut dyn Read) -> Result<io::Result<(Digest, u64)>, Note> {
+        let (mut offset, mut failed) = (self.end + BLOCK, None);
         self.parts.write(self.end, &[0; BLOCK as usize]).map_err(write_error)?;
-        let read = hash::digest_with(from, &mut |piece| {
-            self.parts.write(at, piece).inspect_err(|error| failed = Some(error.to_string()))?;
-            at += piece.len() as u64;
+        let read = hash::digest_with(reader, &mut |chunk| {
+            self.parts.write(offset, chunk).inspect_err(|error| failed = Some(error.to_string()))?;
+            offset += chunk.len() as u64;
             Ok(())
         });
         match (&read, failed) {
@@ -76,17 +77,17 @@ impl Writer {
     }
 
     /// Drops the blobs that only an earlier recipe needed, and ends the archive with these files.
-    pub fn finish(mut self, carried: &BTreeSet<Digest>, files: &[(&str, &[u8])]) -> io::Result<Parts> {
-        let kept = std::mem::take(&mut self.blobs).into_iter().filter(|(digest, _)| carried.contains(digest));
+    pub fn finish(mut self, referenced: &BTreeSet<Digest>, files: &[(&str, &[u8])]) -> io::Result<Parts> {
+        let kept = std::mem::take(&mut self.blobs).into_iter().filter(|(digest, _)| referenced.contains(digest));
         let mut kept: Vec<_> = kept.map(|(_, entry)| entry).collect();
         kept.sort_by_key(|entry| entry.at);
         self.end = 0;
         for entry in kept {
-            let mut at = self.end + BLOCK;
-            if at != entry.at {
-                hash::digest_with(&mut self.parts.read(entry.at, entry.size), &mut |piece| {
-                    at += piece.len() as u64;
-                    self.parts.write(at - piece.len() as u64, piece)
+            let mut offset = self.end + BLOCK;
+            if offset != entry.at {
+                hash::digest_with(&mut self.parts.read(entry.at, entry.size), &mut |chunk| {
+                    offset += chunk.len() as u64;
+                    self.parts.write(offset - chunk.len() as u64, chunk)
                 })?;
             }
             self.close(&entry.name, entry.size)?;

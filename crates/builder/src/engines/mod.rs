@@ -20,17 +20,18 @@ const HOOK_PACKAGES: [&str; 2] = ["coreutils", "dash"];
 const TOOLS: &str = "tools";
 /// Higher zstd levels are slower and hardly smaller.
 const ZSTD_LEVEL: i32 = 12;
-/// A larger image is worth some minutes at a higher level.
+/// A larger image is compressed again at a higher level, which takes some minutes.
 const LARGE_IMAGE_BYTES: u64 = 100_000_000;
 const LARGE_IMAGE_ZSTD_LEVEL: i32 = 18;
-/// MariaDB's binaries share much content, but are far apart. A host needs 2^`WINDOW_LOG` bytes of memory to unpack it.
+/// MariaDB's binaries share much content, but are far apart in the archive. A host needs 2^`WINDOW_LOG` bytes of memory
+/// to unpack the image.
 const WINDOW_LOG: u32 = 26;
 
 /// The inputs and signing key of an image.
 pub struct Recipe<'a> {
     pub release: Release,
     pub architecture: Architecture,
-    /// An apt source list, in place of this machine's own.
+    /// An apt source list, instead of this machine's.
     pub sources: Option<&'a Path>,
     pub key: &'a Key,
     /// The image also gets the packages that only these clusters need.
@@ -50,12 +51,12 @@ pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<ImageFile, Error> {
     // An interrupted build may have left it.
     let _ = fs::remove_dir_all(&work_dir);
     fs::create_dir(&work_dir).map_err(Error::file("cannot create the directory", &work_dir))?;
-    let made = build_in(&work_dir, recipe).and_then(|file| {
+    let built = build_in(&work_dir, recipe).and_then(|file| {
         fs::rename(&file, output).map_err(Error::file("cannot move the image to", output))?;
         open(output)
     });
     let _ = fs::remove_dir_all(&work_dir);
-    made
+    built
 }
 
 fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error> {
@@ -67,15 +68,15 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
         extract(&Recipe { architecture: Architecture::NATIVE, ..*recipe }, &["patchelf"], "", &work_dir.join(TOOLS))?;
     }
     let mut versions = extract(recipe, &names, &script, &tree)?;
-    let of_services: BTreeSet<String> = recipe.clusters.iter().flat_map(components::service_packages).collect();
-    if !of_services.is_empty() {
-        versions.extend(add_services(recipe, &of_services, &tree)?);
+    let service_packages: BTreeSet<String> = recipe.clusters.iter().flat_map(components::service_packages).collect();
+    if !service_packages.is_empty() {
+        versions.extend(add_services(recipe, &service_packages, &tree)?);
     }
     let contents: String = versions.iter().map(|(name, version)| format!("{name} {version}\n")).collect();
     fs::write(tree.join(CONTENTS), contents).map_err(Error::file("cannot write", &tree.join(CONTENTS)))?;
 
     let version = |name: &str| versions.get(name).cloned().unwrap_or_default();
-    let of_service = |name: &String| (name.clone(), Packaged { version: version(name), ..Packaged::default() });
+    let service_entry = |name: &String| (name.clone(), Packaged { version: version(name), ..Packaged::default() });
     let package = |package: &installed::Package| {
         let units = package.units.iter().map(|unit| {
             let text = fs::read_to_string(tree.join("usr/lib/systemd/system").join(unit)).ok();
@@ -86,8 +87,8 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
     };
     let mut image = Image {
         architecture: recipe.architecture,
-        packages: of_services.iter().map(of_service).chain(packages.iter().map(package)).collect(),
-        of_services,
+        packages: service_packages.iter().map(service_entry).chain(packages.iter().map(package)).collect(),
+        of_services: service_packages,
         ..Image::default()
     };
     let description = tree.join(DESCRIPTION);
@@ -97,7 +98,7 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
     // Default files for /etc, for hosts that lack them.
     for name in image.packages.values().flat_map(|p| &p.setup.configuration) {
         let (from, to) = (tree.join("etc").join(name), tree.join("usr/share/quorate/etc").join(name));
-        // Not every release has all of it.
+        // Not every release has all of these files.
         if !from.exists() {
             continue;
         }
@@ -116,11 +117,12 @@ fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, 
 
 /// Services get a separate root that is not pruned, because their needs are unknown.
 fn add_services(recipe: &Recipe<'_>, names: &BTreeSet<String>, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
-    let (own, place) = (tree.with_file_name("services"), tree.join(SERVICES_ROOT));
+    let (services_tree, destination) = (tree.with_file_name("services"), tree.join(SERVICES_ROOT));
     let names: Vec<&str> = names.iter().map(String::as_str).chain(HOOK_PACKAGES).collect();
-    let versions = extract(recipe, &names, include_str!("services.sh"), &own)?;
-    let moved = fs::create_dir(&place).and_then(|()| fs::rename(own.join("usr"), place.join("usr")));
-    moved.map_err(Error::file("cannot move the services' packages to", &place)).map(|()| versions)
+    let versions = extract(recipe, &names, include_str!("services.sh"), &services_tree)?;
+    let moved =
+        fs::create_dir(&destination).and_then(|()| fs::rename(services_tree.join("usr"), destination.join("usr")));
+    moved.map_err(Error::file("cannot move the services' packages to", &destination)).map(|()| versions)
 }
 
 /// Unpacks packages into a tree, and runs a script in it. Returns the version of each package.

@@ -41,19 +41,19 @@ pub fn pair_service(cluster: &Cluster) -> Option<wire::registry::Service> {
 pub fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
     let url = kubernetes.proxy.clone()?;
     let networks = cluster.networks.iter().map(|network| network.cidr.to_string());
-    let inside = [kubernetes.pods, kubernetes.services].map(|network| network.to_string());
+    let kubernetes_networks = [kubernetes.pods, kubernetes.services].map(|network| network.to_string());
     let names = cluster.endpoints.iter().flat_map(|endpoint| &endpoint.names).map(|name| name.to_ascii_lowercase());
     let fixed = ["localhost", "127.0.0.1", "svc", "cluster.local"].map(str::to_owned);
     let except: BTreeSet<_> =
-        networks.chain(inside).chain(names).chain(fixed).chain(kubernetes.no_proxy.clone()).collect();
+        networks.chain(kubernetes_networks).chain(names).chain(fixed).chain(kubernetes.no_proxy.clone()).collect();
     Some(Proxy { url, except: except.into_iter().collect() })
 }
 
 /// The addresses of the endpoints, each with its names.
 pub fn named(cluster: &Cluster) -> impl Iterator<Item = (IpAddr, Vec<String>)> {
     // While an address changes, names point to the former address until the new one answers.
-    let stays = |name: &str| cluster.endpoints.iter().any(|e| e.former && e.name == name);
-    cluster.endpoints.iter().filter(move |e| e.former || !stays(&e.name)).filter_map(|e| {
+    let has_former_address = |name: &str| cluster.endpoints.iter().any(|e| e.former && e.name == name);
+    cluster.endpoints.iter().filter(move |e| e.former || !has_former_address(&e.name)).filter_map(|e| {
         let address = match &e.kind {
             EndpointKind::Vip(vip) => vip.address,
             EndpointKind::External { address } => address.parse().ok()?,
@@ -68,6 +68,6 @@ pub fn named(cluster: &Cluster) -> impl Iterator<Item = (IpAddr, Vec<String>)> {
 
 /// Election candidates, with the addresses at which other hosts probe them.
 pub fn candidates<'c>(hosts: impl IntoIterator<Item = &'c Host>, ports: &[u16]) -> Vec<Candidate> {
-    let doors = |h: &Host| ports.iter().map(|port| SocketAddr::new(h.address, *port)).collect();
-    hosts.into_iter().map(|h| Candidate { host: h.name.to_string(), doors: doors(h) }).collect()
+    let probe_addresses = |h: &Host| ports.iter().map(|port| SocketAddr::new(h.address, *port)).collect();
+    hosts.into_iter().map(|h| Candidate { host: h.name.to_string(), doors: probe_addresses(h) }).collect()
 }

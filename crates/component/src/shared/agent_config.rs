@@ -36,10 +36,10 @@ pub struct Config {
     /// The links of a host with service networks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub links: Vec<MonitoredLink>,
-    /// The agents to which this one measures the network, by host.
+    /// The peer agents for network quality measurements, by host.
     #[serde(default, rename = "networkPeers", skip_serializing_if = "BTreeMap::is_empty")]
     pub network_peers: BTreeMap<String, SocketAddr>,
-    /// The agent's database connection for when clients have used up all others.
+    /// The agent's database connection for when clients have exhausted the connection limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<ReservedAccess>,
     /// The bootstrap pair whose uploads this host records.
@@ -116,7 +116,6 @@ impl Access {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Replication {
-    /// The protocol's own settings.
     pub settings: Settings,
     #[serde(default, skip_serializing_if = "model::Durability::is_default")]
     pub durability: model::Durability,
@@ -140,7 +139,6 @@ pub struct Replication {
     pub replication_port: u16,
     /// The port on which agents transfer copies of the data.
     pub copy_port: u16,
-    /// The server's unit.
     pub unit: String,
     pub data_dir: PathBuf,
 }
@@ -187,8 +185,8 @@ impl Reach {
     /// All probed addresses.
     pub fn probe_endpoints(&self) -> BTreeSet<SocketAddr> {
         let candidates = self.choices.iter().flat_map(|c| &c.candidates).flat_map(|c| &c.doors);
-        let places = self.published.iter().map(|p| &p.address);
-        candidates.chain(places).chain(self.witnesses.iter().map(|w| &w.agent)).copied().collect()
+        let published = self.published.iter().map(|p| &p.address);
+        candidates.chain(published).chain(self.witnesses.iter().map(|w| &w.agent)).copied().collect()
     }
 }
 
@@ -199,7 +197,7 @@ pub struct Recovery {
     /// All members, in the cluster file's order.
     pub members: Vec<String>,
     pub etcd: Access,
-    /// The flag file that makes the unit's next start bootstrap the group. `lead` is its content.
+    /// The flag file that makes the unit's next start bootstrap the group. `lead` is the file's content.
     pub flag: PathBuf,
     pub lead: String,
 }

@@ -23,27 +23,27 @@ pub fn connections(component: &str) -> Probe {
 pub fn disk_alerts(component: &str) -> Vec<AlertRule> {
     let [free, size, free_inodes, inodes] = ["free_bytes", "size_bytes", "free_inodes", "inodes"]
         .map(|metric| format!("quorate_disk_{metric}{{component=\"{component}\"}}"));
-    let tight = format!(
+    let nearly_full = format!(
         "({free} < {LOW_SPACE_BYTES} and {free} * 100 < {size} * {LOW_SPACE_PERCENT}) or \
          ({free_inodes} < {LOW_INODES} and {free_inodes} * 100 < {inodes} * {LOW_SPACE_PERCENT})"
     );
     let full = format!("{free} < {MIN_FREE_BYTES} or {free_inodes} < {MIN_FREE_INODES}");
     vec![
-        AlertRule { name: "disk-filling", expression: tight, hold_s: 300, critical: false },
+        AlertRule { name: "disk-filling", expression: nearly_full, hold_s: 300, critical: false },
         AlertRule { name: "disk-full", expression: full, hold_s: 5, critical: true },
     ]
 }
 
 /// Alerts for nearly exhausted and exhausted connections.
 pub fn connection_alerts() -> Vec<AlertRule> {
-    let (taken, limit) = ("quorate_database_connections", "quorate_database_connections_limit");
+    let (used, limit) = ("quorate_database_connections", "quorate_database_connections_limit");
     vec![
         AlertRule {
             name: "connections-nearly",
-            expression: format!("{taken} * 100 >= {limit} * 90"),
+            expression: format!("{used} * 100 >= {limit} * 90"),
             hold_s: 60,
             critical: false,
         },
-        AlertRule { name: "connections-used-up", expression: format!("{taken} >= {limit}"), hold_s: 5, critical: true },
+        AlertRule { name: "connections-used-up", expression: format!("{used} >= {limit}"), hold_s: 5, critical: true },
     ]
 }

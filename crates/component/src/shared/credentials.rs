@@ -35,7 +35,7 @@ pub fn certificate(
     (dir, name): (&str, &str),
     owner: &str,
     common_name: String,
-    touches: Vec<UnitTrigger>,
+    triggers: Vec<UnitTrigger>,
 ) -> Certificate {
     Certificate {
         dir: dir.into(),
@@ -43,7 +43,7 @@ pub fn certificate(
         owner: owner.to_owned(),
         common_name,
         subjects: subjects(at),
-        touches,
+        touches: triggers,
         issued: None,
         root: String::new(),
         with_root: false,
@@ -55,7 +55,7 @@ pub fn certificate(
     }
 }
 
-/// The names and addresses by which others reach the host.
+/// The names and addresses of the host, for its certificates.
 pub fn subjects(at: HostFacts<'_>) -> Vec<String> {
     let mut subjects = vec![
         at.host.name.to_string(),
@@ -65,8 +65,9 @@ pub fn subjects(at: HostFacts<'_>) -> Vec<String> {
         "127.0.0.1".to_owned(),
     ];
     subjects.extend(at.host.external_address.map(|a| a.to_string()));
-    let of_services = at.host.service_addresses.iter().filter(|address| Some(**address) != at.host.external_address);
-    subjects.extend(of_services.map(ToString::to_string));
+    let service_addresses =
+        at.host.service_addresses.iter().filter(|address| Some(**address) != at.host.external_address);
+    subjects.extend(service_addresses.map(ToString::to_string));
     subjects
 }
 

@@ -48,7 +48,7 @@ pub fn trigger(unit: &str, effect: UnitEffect) -> Vec<UnitTrigger> {
     vec![UnitTrigger { unit: unit.to_owned(), effect }]
 }
 
-/// A running unit of Quorate's own, with its file. `effect` follows a change of the file.
+/// A unit file and its running unit. A change of the file triggers `effect`.
 pub fn own_unit(name: &str, text: String, effect: UnitEffect) -> [Resource; 2] {
     [plain_file(&format!("/etc/systemd/system/{name}"), text, trigger(name, effect)), running(name)]
 }

@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_setting_decides() {
+    fn the_last_ip_forward_setting_takes_precedence() {
         for (text, expected) in [
             ("kernel.sysrq=0\nnet.ipv4.ip_forward=0\n", Some(2)),
             (" -net/ipv4/ip_forward = 0 \n", Some(1)),

@@ -1,4 +1,4 @@
-//! The health page of a gateway that publishes nothing.
+//! The health page of a gateway without routes.
 
 use std::net::SocketAddr;
 

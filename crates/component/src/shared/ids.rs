@@ -47,7 +47,7 @@ pub const COMPUTE: &str = "compute";
 pub const LISTENERS: &str = "listeners";
 pub const SERVICE: &str = "service";
 pub const FENCE: &str = "fence";
-/// The component in reports of probes of published ports.
+/// The pseudo-component under which probes of published ports are reported.
 pub const ENDPOINT: &str = "endpoint";
 
 /// A service's name in rules, probes, alerts and drills.

@@ -25,15 +25,15 @@ pub fn uses_image(owned: &[String]) -> bool {
 
 /// Converts resources so that packages come from the image and their units run in it.
 pub fn with_image(resources: Vec<Resource>, image: &Image, links: &HostLinks, packages: &[Package]) -> Vec<Resource> {
-    let mut inside: Vec<Resource> = Vec::new();
+    let mut converted: Vec<Resource> = Vec::new();
     let keys: Vec<String> = resources.iter().map(Resource::key).collect();
     for resource in resources {
         let Resource::Package { name, .. } = resource else {
-            inside.push(resource);
+            converted.push(resource);
             continue;
         };
         if !image.has(&name) && !is_standard(&name, packages) {
-            inside.push(Resource::package(&name));
+            converted.push(Resource::package(&name));
             continue;
         }
         let package = packages.iter().copied().find(|p| p.name == name).unwrap_or(Package::plain(""));
@@ -43,23 +43,24 @@ pub fn with_image(resources: Vec<Resource>, image: &Image, links: &HostLinks, pa
         let own =
             package.units.iter().filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));
         packaged.units.extend(own.map(|unit| ((*unit).to_owned(), None)));
-        inside.extend(package_from_image(&name, image, packages));
-        inside.extend(unit_resources(&package, &packaged.units, image, links));
+        converted.extend(package_from_image(&name, image, packages));
+        converted.extend(unit_resources(&package, &packaged.units, image, links));
     }
-    // A component may have asked for a unit's directory itself.
-    let mut once: Vec<Resource> = Vec::new();
-    for resource in inside {
-        if !once.contains(&resource) {
-            once.push(resource);
+    // A component may already declare a unit's drop-in directory.
+    let mut unique: Vec<Resource> = Vec::new();
+    for resource in converted {
+        if !unique.contains(&resource) {
+            unique.push(resource);
         }
     }
-    once
+    unique
 }
 
 /// The resources that provide one package from an image, without its units.
 pub fn package_from_image(name: &str, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let directories = image.packages.get(name).map_or("", |packaged| &packaged.setup.directories);
-    // Those below /run are gone after each boot. The others persist, and an SELinux policy may deny systemd-tmpfiles access to them.
+    // Only directories below /run must be recreated at boot. An SELinux policy may deny systemd-tmpfiles access to the
+    // others.
     let volatile: String = directories.split_inclusive('\n').filter(|line| line.contains(" /run/")).collect();
     // Even without directories, the file records that the next image must include the package.
     let declared = (!directories.is_empty() || !is_standard(name, packages)).then(|| {
@@ -85,11 +86,11 @@ pub fn add_settings(resources: &mut [Resource], unit: &str, settings: &str) {
 
 /// Replaces the packages among the resources with those of an image, without their units.
 pub fn packages_from_image(resources: Vec<Resource>, image: &Image, packages: &[Package]) -> Vec<Resource> {
-    let taken = |resource| match resource {
+    let convert = |resource| match resource {
         Resource::Package { name, .. } => package_from_image(&name, image, packages),
         other => vec![other],
     };
-    resources.into_iter().flat_map(taken).collect()
+    resources.into_iter().flat_map(convert).collect()
 }
 
 /// Mounts the `/usr` of `root`, a directory of an image, into a unit that otherwise sees the host. `is_packaged`: its
@@ -97,9 +98,9 @@ pub fn packages_from_image(resources: Vec<Resource>, image: &Image, packages: &[
 pub fn bind_usr(resources: &mut Vec<Resource>, at: HostFacts<'_>, root: &Path, unit: &str, is_packaged: bool) {
     // On some hosts, `/bin` and `/lib` are not links into `/usr`.
     let usr = format!("{0}:/usr {0}/bin:/bin {0}/lib:/lib -{0}/lib64:/lib64", root.join("usr").display());
-    let authorities = credentials::ca_bundle(at).display();
+    let ca_bundle = credentials::ca_bundle(at).display();
     let settings =
-        format!("BindReadOnlyPaths={usr} /usr/local -/usr/share/zoneinfo\nEnvironment=SSL_CERT_FILE={authorities}");
+        format!("BindReadOnlyPaths={usr} /usr/local -/usr/share/zoneinfo\nEnvironment=SSL_CERT_FILE={ca_bundle}");
     add_settings(resources, unit, &settings);
 
     // This drop-in keeps links from `/etc` into the host's `/usr` working. It takes effect at the next start.
@@ -114,8 +115,8 @@ pub fn bind_usr(resources: &mut Vec<Resource>, at: HostFacts<'_>, root: &Path, u
     resources.extend([files::directory(&directory, "root", "root", 0o755), file]);
 }
 
-/// Prefixes of the settings that take effect at a unit's next start. A unit that runs is not restarted for its view of the
-/// host, except chrony, which cannot work without the resolver and has no clients to interrupt.
+/// Prefixes of the settings that take effect at a unit's next start. Changed bind mounts restart only chrony, which
+/// cannot work without the resolver and has no clients to interrupt.
 fn deferred_settings(unit: &str) -> Vec<String> {
     let binds = (unit != units::TIME).then_some("BindReadOnlyPaths=");
     let environment = ["LD_LIBRARY_PATH", "PATH", "SSL_CERT_FILE"].map(|name| format!("Environment={name}="));
@@ -156,8 +157,9 @@ fn unit_resources(
                 format!("{in_image}\nBindPaths=-/tmp\n{own}")
             });
         // The condition would look for the binary on the host.
-        let looked_for = text.as_ref().is_some_and(|text| text.contains("\nConditionFileIsExecutable=/usr/"));
-        let unit_settings = if looked_for { "[Unit]\nConditionFileIsExecutable=\n\n" } else { "" };
+        let has_executable_condition =
+            text.as_ref().is_some_and(|text| text.contains("\nConditionFileIsExecutable=/usr/"));
+        let unit_settings = if has_executable_condition { "[Unit]\nConditionFileIsExecutable=\n\n" } else { "" };
         let content = format!("{MANAGED_HEADER}\n{unit_settings}[Service]\n{settings}");
         resources.push(file(format!("{directory}/{SETTINGS}"), content, unit));
     }

@@ -1,4 +1,4 @@
-//! Service links, as far as they concern the components that hold or use virtual IPs.
+//! Dependencies of virtual IPs on the hosts' links to service networks.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -8,7 +8,7 @@ use model::{Cluster, Host, HostName};
 use super::ids::link_leaf;
 use crate::Rule;
 
-/// The leaf of the link over which a host holds or reaches a virtual IP; `None` unless that is a service link.
+/// The rule leaf ID of the link over which a host holds or reaches a virtual IP; `None` outside service networks.
 pub fn link_to(cluster: &Cluster, host: &HostName, vip: IpAddr) -> Option<String> {
     // Avoids a lookup for each host in the common case.
     if cluster.networks.len() < 2 {

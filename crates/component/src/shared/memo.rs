@@ -15,7 +15,7 @@ use model::{Cluster, Host, HostName};
 use crate::Component;
 
 struct Memo {
-    /// Only compared. Definitions also evaluate modified copies of the cluster, which must not see these values.
+    /// Never dereferenced. Identifies the cluster, because modified copies of it must not see these values.
     cluster: *const Cluster,
     values: HashMap<&'static str, Rc<dyn Any>>,
 }
@@ -33,7 +33,7 @@ impl Drop for Restore {
     }
 }
 
-/// Runs `work`, in which the definitions share what they derive from `cluster`. Wrap loops over all hosts in it.
+/// Runs `work` with a cache for values derived from `cluster`. Wrap loops over all hosts in it.
 pub fn memoized<R>(cluster: &Cluster, work: impl FnOnce() -> R) -> R {
     if is_active(cluster) {
         return work();
@@ -46,13 +46,14 @@ fn is_active(cluster: &Cluster) -> bool {
     CURRENT.with_borrow(|memo| memo.as_ref().is_some_and(|memo| std::ptr::eq(memo.cluster, cluster)))
 }
 
-/// The result of `derive`, which must depend on nothing but `cluster`. Keys contain a dot; the others are component ids.
+/// The result of `derive`, which must depend on nothing but `cluster`. `key` must contain a dot, because keys without
+/// one are component IDs.
 pub fn get<T: 'static>(cluster: &Cluster, key: &'static str, derive: impl FnOnce() -> T) -> Rc<T> {
     if !is_active(cluster) {
         return Rc::new(derive());
     }
-    let known = CURRENT.with_borrow(|memo| memo.as_ref()?.values.get(key).cloned());
-    known.and_then(|value| value.downcast::<T>().ok()).unwrap_or_else(|| {
+    let cached = CURRENT.with_borrow(|memo| memo.as_ref()?.values.get(key).cloned());
+    cached.and_then(|value| value.downcast::<T>().ok()).unwrap_or_else(|| {
         let value = Rc::new(derive());
         let stored: Rc<dyn Any> = Rc::<T>::clone(&value);
         CURRENT.with_borrow_mut(|memo| memo.as_mut().map(|memo| memo.values.insert(key, stored)));
@@ -74,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_is_shared_only_within_the_scope_of_its_cluster() {
+    fn a_value_is_memoized_only_within_the_scope_of_its_cluster() {
         let three = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let single = model::parse(model::preset(model::Preset::Single)).unwrap();
         let count = |cluster: &Cluster| get(cluster, "test.count", || cluster.hosts.len());

@@ -3,7 +3,7 @@
 use model::{Cluster, NfsVersion};
 use wire::storage::nfs::Export;
 
-/// The export that the hosts mount: of the cluster's own server, or an external one.
+/// The export that the hosts mount, from the cluster's own NFS server or an external one.
 pub fn mounted_export(cluster: &Cluster) -> Option<Export> {
     match cluster.nfs_server() {
         Some(server) => Some(of_ganesha(cluster.host(&server.host)?.address.to_string())),

@@ -1,4 +1,4 @@
-//! The packages that components of several subjects need.
+//! The packages that several components need.
 
 use super::units;
 use crate::Package;

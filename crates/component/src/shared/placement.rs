@@ -1,4 +1,4 @@
-//! Placement decisions that components of several subjects need.
+//! Placement decisions that several components need.
 
 use std::collections::BTreeSet;
 
@@ -8,9 +8,8 @@ pub fn lvs_endpoints(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &Vip
     cluster.vips().filter_map(|(endpoint, vip)| Some((endpoint, vip, endpoint.lvs.as_ref()?)))
 }
 
-/// Whether a host's probe of an endpoint is meaningless, and other hosts are better placed. A gateway behind LVS
-/// directors answers its own probe, and a director forwards its own connections regardless of which host holds the
-/// address.
+/// Whether a host's probe of an endpoint is meaningless and is left to other hosts. A gateway behind LVS directors
+/// answers its own probe, and a director forwards its own connections regardless of which host holds the address.
 pub fn cannot_probe(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
     if needs_no_route(cluster, endpoint, host) {
         return true;
@@ -65,14 +64,14 @@ pub fn brick_quorum(set: &ReplicaSet) -> usize {
 
 /// The replica sets in the form of the hosts' configuration.
 pub fn replica_sets(volume: &Glusterfs) -> Vec<wire::singleton::ReplicaSet> {
-    let told = |set: &ReplicaSet| wire::singleton::ReplicaSet {
+    let to_wire = |set: &ReplicaSet| wire::singleton::ReplicaSet {
         bricks: set.bricks().map(HostName::to_string).collect(),
         quorum: brick_quorum(set),
     };
-    volume.sets.iter().map(told).collect()
+    volume.sets.iter().map(to_wire).collect()
 }
 
-/// Whether the file is meant for the platform's installer, and does not merely name the platform.
+/// Whether the cluster file prepares hosts for the platform's installer, rather than only naming the platform.
 pub fn prepares_for_installer(cluster: &Cluster) -> bool {
     cluster.left_to_platform().next().is_some() || cluster.kubernetes.is_some()
 }

@@ -7,17 +7,17 @@ pub fn with_health_check<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Itera
     cluster.services.iter().filter(|service| service.health.is_some() && service.hosts().contains(&host.name))
 }
 
-/// The checked services on a host that have routes. The gateways query the agent for their state.
+/// The health-checked services on a host that have routes. The gateways query the agent for their state.
 pub fn published<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
     with_health_check(cluster, host).filter(|service| !service.routes.is_empty())
 }
 
-/// Whether the host has a checked service that Quorate does not start.
+/// Whether the host has a health-checked service that Quorate does not start.
 pub fn has_unmanaged(cluster: &Cluster, host: &Host) -> bool {
     with_health_check(cluster, host).any(|service| service.run.is_none())
 }
 
-/// Whether this is the unit of a checked service on the host.
+/// Whether this is the unit of a health-checked service on the host.
 pub fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
     with_health_check(cluster, host).filter_map(self::unit).any(|own| own == unit)
 }

@@ -7,13 +7,12 @@ use wire::{Note, ProbeReport, Resource, UnitTrigger, reading};
 use super::secret_resource;
 use crate::{AlertRule, Metric};
 
-/// The reading of an expiry probe.
 pub const SECONDS_LEFT: &str = reading::SECONDS_LEFT;
 /// Enough time to order another certificate.
 const WARNING_S: u64 = 14 * 86_400;
 
-/// The chain and the key in `private`, which only root and `group` can read, and the chain alone in `public`, from which
-/// the agent reads the expiry. One file holds both, so that a server never starts with the key of another certificate.
+/// `private` holds the chain and the key, for root and `group`. `public` holds only the chain, from which the agent
+/// reads the expiry. Chain and key share a file, so that a server never starts with the key of another certificate.
 pub fn files(
     site: SiteCertificate<'_>,
     (private, public): (&str, &str),

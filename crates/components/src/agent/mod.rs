@@ -28,17 +28,16 @@ use crate::{link, notify, watchdog};
 pub struct Agent(pub Catalog);
 declare_component!(Agent, DESCRIPTOR, [Membership, Disruption, FailureModel, Monitoring]);
 
-/// The agent's configuration file.
 pub const CONFIGURATION: &str = "/etc/quorate/agent.json";
-/// The hardware watchdog's timeout on a host that drives a database: systemd must respond within it. It is much longer
-/// than the lease, and longer than load can stall PID 1.
+/// The hardware watchdog's timeout on a host that manages a replicated database: systemd must respond within it. It is
+/// much longer than the lease, and longer than load can stall PID 1.
 const WATCHDOG_TIMEOUT_S: u32 = 20;
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     order: Order {
         after: &[ids::NAMES, ids::IDENTITY],
-        // It drives a replicated database's server, which must be installed but not started by its package.
+        // The agent controls a replicated database's server, which must be installed but not started by its package.
         after_configuring: &[ids::REPLICATION],
         ..Order::ANY
     },
@@ -61,14 +60,14 @@ impl Component for Agent {
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let restart = || vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
         let file = |path: &str, content: String| plain_file(path, content, restart());
-        let recovers = recovery::runs(at.cluster, at.host);
-        let notes = installer::served_endpoints(self.0, at.cluster, at.host).next().is_some()
+        let runs_recovery = recovery::runs(at.cluster, at.host);
+        let has_external_servers = installer::served_endpoints(self.0, at.cluster, at.host).next().is_some()
             || services::has_unmanaged(at.cluster, at.host);
-        let mut program = restart();
-        program.extend(recovers.then(recovery::restart_trigger));
-        program.extend(notify::restart_trigger(at.cluster, at.host));
+        let mut binary_triggers = restart();
+        binary_triggers.extend(runs_recovery.then(recovery::restart_trigger));
+        binary_triggers.extend(notify::restart_trigger(at.cluster, at.host));
         let watchdog = watchdog::config(at.cluster, at.host);
-        program.extend(watchdog.is_some().then(watchdog::restart_trigger));
+        binary_triggers.extend(watchdog.is_some().then(watchdog::restart_trigger));
         let mut resources = vec![
             Resource::User { name: credentials::AGENT_ACCOUNT.to_owned() },
             directory(AGENT_CERTIFICATES, "root", credentials::AGENT_ACCOUNT, 0o750),
@@ -79,7 +78,7 @@ impl Component for Agent {
                 format!("agent.{}.{}", at.host.name, at.cluster.name),
                 restart(),
             )),
-            Resource::Program { touches: program },
+            Resource::Program { touches: binary_triggers },
             file(CONFIGURATION, configuration(self.0, at)),
             file(
                 "/etc/systemd/system/quorate-agent.service",
@@ -87,17 +86,17 @@ impl Component for Agent {
                     include_str!("quorate-agent.service.j2"),
                     context! {
                         replicated => replication::agent_settings(at).is_some(), data_dir => server::DATA,
-                        reset_s => WATCHDOG_TIMEOUT_S, notes,
+                        reset_s => WATCHDOG_TIMEOUT_S, notes => has_external_servers,
                         witness => servers::witness_settings(at).is_some(),
                     },
                 ),
             ),
         ];
-        // The files are given to the agent's account, so they follow that account in this list.
+        // The agent's account owns these files, so it must be created first.
         resources.extend(external::probe_files(at.cluster, at.host));
         resources.extend(maxscale::password_file(at.cluster, at.host));
         resources.push(Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true });
-        if recovers {
+        if runs_recovery {
             resources.extend(recovery::desired(at));
         }
         resources.extend(notify::desired(at));
@@ -120,13 +119,13 @@ impl Membership for Agent {
             |host: &HostName| membership::facts(view, host).is_some_and(|f| membership::foreign_schemas(f).is_some());
         let mut starts = membership::decide(view).starts;
         // The agent stops a former single server, which must then become the primary at once.
-        let alone = membership::former_single_server(view);
+        let former_single = membership::former_single_server(view);
         starts.retain(|host, start| match start {
             Start::Refused(_) => foreign(host),
-            Start::Waits(_) => alone.as_ref() == Some(host),
+            Start::Waits(_) => former_single.as_ref() == Some(host),
             _ => false,
         });
-        MembershipPlan { starts, when_ready: alone.map(|_| &[ids::ETCD][..]), ..MembershipPlan::default() }
+        MembershipPlan { starts, when_ready: former_single.map(|_| &[ids::ETCD][..]), ..MembershipPlan::default() }
     }
 }
 
@@ -164,7 +163,7 @@ impl Monitoring for Agent {
         if !network::peers(self.0, cluster, host).is_empty() {
             probes.push(probe(ID, wire::network::PROBE, ProbeKind::NetworkQuality));
         }
-        // A member that refuses writes counts like one without its agent: as a vote, not as a writer.
+        // A member that refuses writes still votes but cannot be the writer, like a member without its agent.
         if mode::galera_members(cluster).iter().any(|h| h.name == host.name) {
             probes.push(probe(ID, "writable", ProbeKind::GaleraWritable));
         }
@@ -181,7 +180,7 @@ impl Monitoring for Agent {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        // `status` is degraded by any such note. A missing Galera member has alerts of its own.
+        // Any probe warning makes `status` report a degraded cluster. A missing Galera member has alerts of its own.
         let expression = format!("quorate_probe_warning{{code!=\"{}\"}} == 1", group::REDUCED_GROUP);
         let mut rules = vec![AlertRule { name: "warning", expression, hold_s: 300, critical: false }];
         if cluster.hosts.len() >= network::SMALLEST_GROUP {
@@ -202,7 +201,7 @@ fn configuration(catalog: Catalog, at: HostFacts<'_>) -> String {
     let mut probes: BTreeMap<Option<HealthCheck>, Vec<Probe>> = BTreeMap::new();
     for (verdict, probe) in components.iter().flat_map(|c| c.monitoring().agent_probes(at.cluster, at.host)) {
         // The agent tests its own reachability, database contents need root, and an interface note is not a metric.
-        let left_out = matches!(
+        let is_excluded = matches!(
             probe.kind,
             ProbeKind::Reached { .. }
                 | ProbeKind::Schemas { .. }
@@ -213,20 +212,21 @@ fn configuration(catalog: Catalog, at: HostFacts<'_>) -> String {
         );
         // `reach` probes the published ports.
         let is_port = probe.component == ENDPOINT && !matches!(probe.kind, ProbeKind::Holds { .. });
-        if !is_port && !left_out {
+        if !is_port && !is_excluded {
             probes.entry(verdict).or_default().push(probe);
         }
     }
     let reach = reach::agent_settings(catalog, at.cluster, at.host);
     probes.entry(None).or_default().extend(reach::balancer_probes(catalog, at.cluster).filter(|_| reach.is_some()));
     // Define the health checks of components on other hosts too. They answer that this host lacks the component.
-    let watched =
+    let first_host_probes =
         |c: &&dyn Component| c.hosts(at.cluster).first().map(|host| c.monitoring().agent_probes(at.cluster, host));
-    let elsewhere = memo::get(at.cluster, "agent.verdicts", || {
-        catalog.all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect::<Vec<_>>()
+    let all_health_checks = memo::get(at.cluster, "agent.verdicts", || {
+        catalog.all().iter().filter_map(first_host_probes).flatten().map(|(verdict, _)| verdict).collect::<Vec<_>>()
     });
-    let health_checks: BTreeSet<HealthCheck> = elsewhere.iter().chain(probes.keys()).copied().flatten().collect();
-    let mut of = |verdict| probes.remove(&verdict).unwrap_or_default();
+    let health_checks: BTreeSet<HealthCheck> =
+        all_health_checks.iter().chain(probes.keys()).copied().flatten().collect();
+    let mut take_probes = |verdict| probes.remove(&verdict).unwrap_or_default();
     let metric = |id: &str, m: &Metric| agent_config::Metric {
         component: id.to_owned(),
         name: m.name.to_owned(),
@@ -242,7 +242,7 @@ fn configuration(catalog: Catalog, at: HostFacts<'_>) -> String {
         host: at.host.name.to_string(),
         cluster: at.cluster.name.to_string(),
         listen: SocketAddr::new(at.host.address, AGENT_PORT),
-        database: of(Some(model::DATABASE)),
+        database: take_probes(Some(model::DATABASE)),
         writers: mode::galera_members(at.cluster).iter().map(writer).collect(),
         replication: replication::agent_settings(at),
         reach,
@@ -255,9 +255,9 @@ fn configuration(catalog: Catalog, at: HostFacts<'_>) -> String {
         verdicts: health_checks
             .into_iter()
             .filter(|verdict| *verdict != model::DATABASE)
-            .map(|verdict| (verdict.to_owned(), of(Some(verdict))))
+            .map(|verdict| (verdict.to_owned(), take_probes(Some(verdict))))
             .collect(),
-        others: of(None),
+        others: take_probes(None),
         metrics: components.iter().flat_map(|c| c.descriptor().metrics.iter().map(|m| metric(c.id(), m))).collect(),
     })
 }

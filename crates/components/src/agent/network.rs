@@ -11,7 +11,7 @@ use crate::shared::{Catalog, ids, memo};
 /// The components in which one impaired member can disrupt the others. The order keeps the database in one group.
 const SENSITIVE_COMPONENTS: [&str; 7] =
     [ids::GALERA, ids::ARBITRATOR, ids::REPLICATION, ids::ETCD, ids::KUBE_ETCD, ids::VIP, ids::GLUSTERFS];
-/// Attributing a fault takes two other hosts.
+/// Attributing a fault to a host requires two other hosts.
 pub(super) const SMALLEST_GROUP: usize = 3;
 /// Bounds the cost for each agent, and the size of its report.
 const LARGEST_GROUP: usize = 12;

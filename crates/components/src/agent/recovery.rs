@@ -13,7 +13,6 @@ use crate::shared::{agent_config, own_unit, plain_file, render};
 
 pub const UNIT: &str = "quorate-galera-recover.service";
 
-/// Whether it runs on this host.
 pub fn runs(cluster: &Cluster, host: &Host) -> bool {
     mode::galera_members(cluster).iter().any(|h| h.name == host.name)
 }
@@ -23,7 +22,6 @@ pub fn restart_trigger() -> UnitTrigger {
     UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }
 }
 
-/// The daemon with its configuration.
 pub fn desired(at: HostFacts<'_>) -> Vec<Resource> {
     let unit = render(include_str!("quorate-galera-recover.service"), context! {});
     let mut resources =

@@ -30,10 +30,10 @@ impl Component for Files {
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(settings) = &at.cluster.files_backup else { return vec![] };
         let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
-        let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(mount.map(Path::new)).collect();
+        let used_dirs: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(mount.map(Path::new)).collect();
         let config = (!placement::snapshot_hosts(at.cluster).contains(&at.host)).then(|| target_config(at));
-        let when = format!("OnCalendar={}", settings.schedule.on_calendar());
-        config.into_iter().flatten().chain(FILES_JOB.files(&when, &uses)).chain([FILES_JOB.timer()]).collect()
+        let schedule = format!("OnCalendar={}", settings.schedule.on_calendar());
+        config.into_iter().flatten().chain(FILES_JOB.files(&schedule, &used_dirs)).chain([FILES_JOB.timer()]).collect()
     }
 }
 

@@ -35,18 +35,18 @@ impl Job {
         Resource::Unit { name: format!("{}.timer", self.unit), enabled: true, active: true }
     }
 
-    /// `uses`: the operator's directories that the job reads or writes.
-    pub fn files(&self, when: &str, uses: &[&Path]) -> [Resource; 2] {
+    /// The service and timer units. `used_dirs` are the operator's directories that the job reads or writes.
+    pub fn files(&self, schedule: &str, used_dirs: &[&Path]) -> [Resource; 2] {
         let description = format!("Quorate: {}", self.description);
         // The unit's sandbox must not hide these directories.
-        let below = |roots: &[&str]| uses.iter().any(|path| roots.iter().any(|root| path.starts_with(root)));
+        let below = |roots: &[&str]| used_dirs.iter().any(|path| roots.iter().any(|root| path.starts_with(root)));
         let service = context! {
             description => &description, program => wire::PROGRAM, work => self.subcommand, limit => self.timeout,
             homes => below(&["/home", "/root"]), temporary => below(&["/var/tmp"]),
         };
-        // Shipping runs every few minutes, so a missed run needs no catch-up.
+        // Binary log shipping runs every few minutes, so a missed run needs no catch-up.
         let persistent = if self.unit == BINLOG_UNIT { "no" } else { "yes" };
-        let timer = context! { description => &description, when => when, persistent => persistent };
+        let timer = context! { description => &description, when => schedule, persistent => persistent };
         let path = |kind: &str| format!("/etc/systemd/system/{}.{kind}", self.unit);
         let restart = UnitTrigger { unit: format!("{}.timer", self.unit), effect: UnitEffect::Restart };
         [
@@ -82,9 +82,9 @@ pub(super) fn target_config(at: HostFacts<'_>) -> [Resource; 3] {
 
 fn configuration(at: HostFacts<'_>) -> Option<String> {
     let (cluster, settings) = (at.cluster, settings(at.cluster));
-    let of_kubernetes = || cluster.kubernetes.as_ref()?.backup.as_ref().map(|it| (it.daily, it.weekly));
-    let of_files = cluster.files_backup.as_ref().map(|it| (it.daily, it.weekly));
-    let (daily, weekly) = settings.map(|it| (it.daily, it.weekly)).or_else(of_kubernetes).or(of_files)?;
+    let kubernetes_retention = || cluster.kubernetes.as_ref()?.backup.as_ref().map(|it| (it.daily, it.weekly));
+    let files_retention = cluster.files_backup.as_ref().map(|it| (it.daily, it.weekly));
+    let (daily, weekly) = settings.map(|it| (it.daily, it.weekly)).or_else(kubernetes_retention).or(files_retention)?;
     let makers =
         if settings.is_some() { placement::database_hosts(cluster) } else { placement::snapshot_hosts(cluster) };
     let config = BackupConfig {

@@ -1,7 +1,7 @@
 //! Database backups. The hosts create them on systemd timers, and monitoring tracks the age of the last one that passed
 //! a test restore.
 //!
-//! It runs on the host with the backup directory, or on all members if the target is S3.
+//! The component runs on the host with the backup directory, or on all members if the target is S3.
 
 pub(crate) mod files;
 mod jobs;
@@ -52,7 +52,7 @@ impl Component for Backup {
         let mut resources = vec![Resource::package("mariadb-backup")];
         resources.extend(target_config(at));
         let scheduled = format!("OnCalendar={}", settings.schedule.on_calendar());
-        let mut works = vec![
+        let mut jobs = vec![
             (
                 Job { unit: BACKUP_UNIT, subcommand: "take", description: "a backup of the database", timeout: "12h" },
                 scheduled.clone(),
@@ -68,15 +68,15 @@ impl Component for Backup {
             ),
         ];
         if settings.files.contains(&at.host.name) {
-            works.push((FILES_JOB, scheduled));
+            jobs.push((FILES_JOB, scheduled));
         }
         let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
-        for (work, when) in &works {
-            let reads = mount.filter(|_| work.unit == FILES_JOB.unit).map(Path::new);
-            let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(reads).collect();
-            resources.extend(work.files(when, &uses));
+        for (job, schedule) in &jobs {
+            let source_dir = mount.filter(|_| job.unit == FILES_JOB.unit).map(Path::new);
+            let used_dirs: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(source_dir).collect();
+            resources.extend(job.files(schedule, &used_dirs));
         }
-        resources.extend(works.iter().map(|(work, _)| work.timer()));
+        resources.extend(jobs.iter().map(|(job, _)| job.timer()));
         resources
     }
 }

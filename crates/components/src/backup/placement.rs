@@ -18,7 +18,7 @@ pub(crate) fn wants_binlogs(cluster: &Cluster) -> bool {
 /// The backup directory, if it is on this host.
 pub fn local_backup_dir<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Path> {
     match cluster.backup_destination()? {
-        BackupDestination::Directory { host: of, path } if *of == host.name => Some(path),
+        BackupDestination::Directory { host: owner, path } if *owner == host.name => Some(path),
         _ => None,
     }
 }
@@ -34,16 +34,16 @@ pub(crate) fn database_hosts(cluster: &Cluster) -> Vec<&Host> {
 
 /// The control plane nodes that take snapshots of etcd.
 pub(crate) fn snapshot_hosts(cluster: &Cluster) -> Vec<&Host> {
-    let (mut masters, of_database) = (cluster.control_plane_nodes(), database_hosts(cluster));
+    let (mut nodes, db_hosts) = (cluster.control_plane_nodes(), database_hosts(cluster));
     // The database hosts take the snapshots of the cluster's own etcd.
-    let taken =
-        masters.iter().any(|master| of_database.contains(master)) || (cluster.shares_etcd() && !of_database.is_empty());
-    masters.retain(|master| match cluster.backup_destination().filter(|_| !taken) {
-        Some(BackupDestination::Directory { host, .. }) => *host == master.name,
+    let is_covered =
+        nodes.iter().any(|node| db_hosts.contains(node)) || (cluster.shares_etcd() && !db_hosts.is_empty());
+    nodes.retain(|node| match cluster.backup_destination().filter(|_| !is_covered) {
+        Some(BackupDestination::Directory { host, .. }) => *host == node.name,
         Some(BackupDestination::S3 { .. }) => true,
         None => false,
     });
-    masters
+    nodes
 }
 
 /// The hosts with access to the backup target.
@@ -53,8 +53,8 @@ pub fn backup_hosts(cluster: &Cluster) -> Vec<&Host> {
 
 /// The control plane nodes among [`backup_hosts`], which have Kubernetes' etcd and its CAs.
 pub fn masters(cluster: &Cluster) -> Vec<&Host> {
-    let masters = cluster.control_plane_nodes();
-    backup_hosts(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
+    let nodes = cluster.control_plane_nodes();
+    backup_hosts(cluster).into_iter().filter(|host| nodes.iter().any(|node| node.name == host.name)).collect()
 }
 
 /// The warning if Kubernetes, or a part of it, is not backed up.
@@ -64,11 +64,10 @@ pub fn kubernetes_not_backed_up(cluster: &Cluster) -> Option<Note> {
         Some(_) if cluster.shares_etcd() => "shared",
         Some(_) => "apart",
     };
-    let lacks = cluster.kubernetes.is_some() && masters(cluster).is_empty();
-    lacks.then(|| Note::new("preflight-kubernetes-unsaved").with("why", why))
+    let is_missing = cluster.kubernetes.is_some() && masters(cluster).is_empty();
+    is_missing.then(|| Note::new("preflight-kubernetes-unsaved").with("why", why))
 }
 
-/// Why no host has any backups.
 pub fn no_backup_hosts_error(cluster: &Cluster) -> Note {
     kubernetes_not_backed_up(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"))
 }

@@ -11,7 +11,7 @@ use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
 pub struct Snapshots;
 declare_component!(Snapshots, DESCRIPTOR, [Monitoring]);
 
-/// How often a node checks whether it is its turn.
+/// How often a node checks whether it should take the next snapshot.
 const CHECK_INTERVAL_MINUTES: u32 = 5;
 const JOB: Job =
     Job { unit: "quorate-snapshots", subcommand: "snapshots", description: "a snapshot of etcd", timeout: "1h" };
@@ -19,7 +19,7 @@ const JOB: Job =
 const DESCRIPTOR: Descriptor = Descriptor {
     order: Order {
         after: &[ids::NAMES, ids::IDENTITY, ids::AGENT],
-        // The first snapshot should contain a complete Kubernetes.
+        // The first snapshot should contain the complete cluster, including its add-ons.
         after_everywhere: &[ids::KUBE_ADDONS],
         needs_bundle: true,
         ..Order::ANY
@@ -37,10 +37,10 @@ impl Component for Snapshots {
     }
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
-        let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().collect();
+        let used_dirs: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().collect();
         // Take the first snapshot immediately.
-        let when = format!("OnActiveSec=0\n{}", timer_interval(CHECK_INTERVAL_MINUTES));
-        target_config(at).into_iter().chain(JOB.files(&when, &uses)).chain([JOB.timer()]).collect()
+        let schedule = format!("OnActiveSec=0\n{}", timer_interval(CHECK_INTERVAL_MINUTES));
+        target_config(at).into_iter().chain(JOB.files(&schedule, &used_dirs)).chain([JOB.timer()]).collect()
     }
 }
 

@@ -29,14 +29,16 @@ const ACCOUNT: &str = "quorate-console";
 const DIRECTORY: &str = "/etc/quorate/console";
 const CONFIGURATION: &str = "/etc/quorate/console/config.json";
 pub const PASSWORD: &str = "/etc/quorate/console/password";
-/// The console's identity towards agents. Browsers get it too, unless the operator supplies a certificate.
+/// The certificate with which the console authenticates to agents. It is also served to browsers, unless the operator
+/// supplies a certificate.
 pub const CERTIFICATE: &str = "/etc/quorate/console/console.crt";
 pub const KEY: &str = "/etc/quorate/console/console.key";
-/// The operator's certificate for browsers, with its key. In the directory of an issued certificate, it would never be removed.
+/// The operator's certificate for browsers, with its key. It is outside the directory of the issued certificate, where
+/// it would never be removed.
 pub const SITE_CERTIFICATE: &str = "/etc/quorate/console-site.pem";
-/// The same without the key.
+/// The operator's certificate chain, without the key.
 pub const SITE_CHAIN: &str = "/etc/quorate/console-site-public.pem";
-/// Agents recognise a console's certificate by this start of its common name.
+/// Agents recognise a console's certificate by this prefix of its common name.
 pub const COMMON_NAME_PREFIX: &str = "console.";
 
 const SITE_SECONDS_LEFT: Metric = Metric {
@@ -55,12 +57,11 @@ pub struct Config {
     pub cluster: Cluster,
 }
 
-/// The CAs by which consoles and agents verify each other. Those of the engines omit the CA for external clients.
+/// The CAs by which consoles and agents verify each other. The engines' CA files omit the CA for external clients.
 pub fn trusted_roots() -> PathBuf {
     Path::new(identity::DIR).join("ca.crt")
 }
 
-/// The hosts that serve the console.
 pub fn hosts(cluster: &Cluster) -> Vec<&Host> {
     if cluster.console.is_some() { cluster.with_role(Role::Control) } else { vec![] }
 }
@@ -186,7 +187,7 @@ impl Monitoring for Console {
         self.readiness_probes(cluster, host).into_iter().chain(cluster.console_certificate().map(expiry)).collect()
     }
 
-    /// Without the expiry: an expired certificate must not block the replacement of a host.
+    /// Omits the expiry probe: an expired certificate must not block the replacement of a host.
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         vec![
             probe(ID, "runs", ProbeKind::Unit { unit: UNIT.to_owned() }),

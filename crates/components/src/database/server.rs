@@ -20,13 +20,10 @@ pub const UNIT: &str = crate::shared::units::MARIADB;
 /// Debian's socket activation holds the port that a member must bind itself.
 pub const SOCKET_UNIT: &str = "mariadb.socket";
 pub const DATA: &str = model::reserved::DATABASE_DATA;
-/// The server's Unix socket.
 pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
 /// The default option files, in the order in which the server reads them.
 pub const OPTION_FILES: [&str; 2] = ["/etc/my.cnf", "/etc/mysql/my.cnf"];
-/// The directory of the server's option files.
 pub const OPTIONS: &str = "/etc/mysql/mariadb.conf.d";
-/// The unit's drop-in directory.
 pub(crate) const DROP_IN_DIR: &str = "/etc/systemd/system/mariadb.service.d";
 /// Settings that define the storage format. If they change, the server does not start or finds no tables.
 pub const STORAGE_FORMAT_SETTINGS: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lower_case_table_names"];
@@ -78,10 +75,8 @@ pub const ENGINE: Engine = Engine {
 };
 /// The account with which Galera members compare their tables.
 pub const CHECKSUM_ACCOUNT: &str = "quorate_checksum";
-/// The directory of the server's certificate.
 pub const CERTIFICATES: &str = "/etc/quorate/mariadb";
 pub const CERTIFICATE: &str = "server";
-/// MariaDB's default.
 pub(crate) const MAX_CONNECTIONS: u32 = 151;
 
 /// Queries whether another database server on the host would conflict with this one.
@@ -89,7 +84,6 @@ pub(crate) fn other_server_query(cluster: &Cluster) -> FactQuery {
     FactQuery::OtherServer { from_image: matches!(cluster.engines, Some(Engines::Image { .. })) }
 }
 
-/// The warning for an answer to [`FactQuery::InheritedOptions`].
 pub(crate) fn inherited_options(at: HostFacts<'_>) -> Option<Finding> {
     let note = at.fact(&wire::query::inherited_options())?.clone()?;
     Some(Finding { severity: Severity::Warning, note, of_cluster: false })
@@ -129,15 +123,15 @@ pub(crate) fn units() -> Vec<Resource> {
     ]
 }
 
-/// `group`: Galera's traffic uses the certificate too, and trusts the old CAs until the server restarts.
-pub(crate) fn certificate(at: HostFacts<'_>, group: bool) -> Resource {
+/// `is_galera`: Galera's group traffic uses the certificate too, and trusts the old CAs until the server restarts.
+pub(crate) fn certificate(at: HostFacts<'_>, is_galera: bool) -> Resource {
     let mut subjects = credentials::subjects(at);
     subjects.push(addresses::endpoint_name(at.cluster, model::DATABASE));
     let read = at.cluster.endpoint(model::DATABASE_READ);
     subjects.extend(read.map(|e| addresses::endpoint_name(at.cluster, &e.name)));
     let (name, reload) = (common_name(at.cluster, at.host), trigger(UNIT, UnitEffect::Reload));
     let certificate = credentials::certificate(at, (CERTIFICATES, CERTIFICATE), "mysql", name, reload);
-    let distrust = if group { trigger(UNIT, UnitEffect::Restart) } else { vec![] };
+    let distrust = if is_galera { trigger(UNIT, UnitEffect::Restart) } else { vec![] };
     Resource::Certificate(Certificate { subjects, with_root: true, distrust, ..certificate })
 }
 
@@ -157,9 +151,9 @@ pub(crate) fn checksum_account(cluster: &Cluster, member: &Host) -> Resource {
     }
 }
 
-/// The drop-in that reloads certificates. `group` includes those of Galera's traffic.
-pub(crate) fn reload_drop_in(group: bool) -> Resource {
-    let content = render(include_str!("reload.conf.j2"), context! { group => group });
+/// The drop-in that reloads certificates. `is_galera` includes those of Galera's group traffic.
+pub(crate) fn reload_drop_in(is_galera: bool) -> Resource {
+    let content = render(include_str!("reload.conf.j2"), context! { group => is_galera });
     plain_file(&format!("{DROP_IN_DIR}/quorate-reload.conf"), content, vec![])
 }
 
@@ -173,8 +167,8 @@ pub(crate) fn agent_accounts(hosts: &[&Host], grants: &[Grant]) -> Vec<Resource>
         grants: grants.to_vec(),
         within: None,
     };
-    let reserves = hosts.iter().map(|h| account(h.address.to_string(), SqlAuth::Certificate));
-    std::iter::once(account("localhost".to_owned(), SqlAuth::Socket)).chain(reserves).collect()
+    let extra_port_accounts = hosts.iter().map(|h| account(h.address.to_string(), SqlAuth::Certificate));
+    std::iter::once(account("localhost".to_owned(), SqlAuth::Socket)).chain(extra_port_accounts).collect()
 }
 
 /// The number of connections on the extra port, which clients cannot use up.
@@ -193,8 +187,8 @@ pub(crate) fn reserved_login(cluster: &Cluster, host: &Host) -> Option<(SocketAd
 
 /// A server's probes for the agent. The first decides the health check; the others report remaining capacity.
 pub(crate) fn agent_probes(probes: Vec<Probe>) -> Vec<(Option<HealthCheck>, Probe)> {
-    let verdict = |place| (place == 0).then_some(model::DATABASE);
-    probes.into_iter().enumerate().map(|(place, probe)| (verdict(place), probe)).collect()
+    let verdict = |index| (index == 0).then_some(model::DATABASE);
+    probes.into_iter().enumerate().map(|(index, probe)| (verdict(index), probe)).collect()
 }
 
 /// Additional probes: the declared schemas, leftovers of interrupted restores, the time zone, a failover pause and

@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_setting_may_be_empty() {
+    fn an_empty_setting_value_is_written_to_the_option_file() {
         let text = model::preset(model::Preset::ThreeNode).replacen(
             "  database:\n",
             "  database:\n    settings: { sql_mode: '' }\n",

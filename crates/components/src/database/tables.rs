@@ -31,14 +31,14 @@ impl Tables {
     }
 
     pub fn query(self) -> Query<Output> {
-        let run = ["mariadb", "--no-defaults", "--batch", "--skip-column-names", "--execute", &self.statement()];
-        query::printed(run.map(str::to_owned).to_vec(), None)
+        let command = ["mariadb", "--no-defaults", "--batch", "--skip-column-names", "--execute", &self.statement()];
+        query::printed(command.map(str::to_owned).to_vec(), None)
     }
 
     pub fn finding(self, at: HostFacts<'_>) -> Option<Finding> {
         // The query fails if no server is running yet.
-        let printed = at.fact(&self.query())?.as_ref().ok()?;
-        let note = self.report(printed.lines().filter(|l| !l.is_empty()).map(str::to_owned).collect())?;
+        let output = at.fact(&self.query())?.as_ref().ok()?;
+        let note = self.report(output.lines().filter(|l| !l.is_empty()).map(str::to_owned).collect())?;
         Some(Finding { severity: Severity::Warning, note, of_cluster: true })
     }
 

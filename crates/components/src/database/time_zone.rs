@@ -13,7 +13,7 @@ use crate::shared::{directory, ids, plain_file};
 struct Member<'f> {
     host: &'f HostName,
     zones: &'f ZoneFacts,
-    /// Its server has been deployed before.
+    /// The member's server has been deployed before.
     existing: bool,
 }
 
@@ -30,12 +30,12 @@ pub(crate) fn agreement(component: &dyn Component, view: ClusterFacts<'_>) -> Ag
     });
     let members: Vec<_> = members.collect();
     let existing = || members.iter().filter(|member| member.existing);
-    let (Some(database), Some(of_hosts)) =
+    let (Some(database), Some(host_zone)) =
         (&view.cluster.database, most_common_zone(members.iter().map(|m| &m.zones.host)))
     else {
         return agreement;
     };
-    let common = most_common_zone(existing().map(|member| &member.zones.server)).unwrap_or(of_hosts);
+    let common = most_common_zone(existing().map(|member| &member.zones.server)).unwrap_or(host_zone);
     for &Member { host, zones, existing } in &members {
         let current = &zones.server.name;
         let zone = database.time_zone.as_ref().unwrap_or(if existing { current } else { &common.name });
@@ -77,7 +77,7 @@ fn members_differ(zones: String) -> Note {
     Note::new("database-zones-differ").with("zones", zones)
 }
 
-/// For every component that runs the server.
+/// Reports differing time zones among the servers, in any database mode.
 pub(super) fn remarks(reports: &Reports) -> Vec<Note> {
     let servers = [ids::GALERA, ids::MARIADB, ids::REPLICATION];
     servers.into_iter().filter_map(|id| differing_readings(reports, id, OFFSETS)).map(members_differ).collect()

@@ -17,9 +17,9 @@ pub(super) struct Group<'a> {
     pub populated: Vec<&'a Host>,
     /// The source member of an unfinished restore or recovery.
     pub local_only: Option<&'a Host>,
-    /// The members that run in another cluster than the surviving one.
+    /// The members that belong to a cluster other than the surviving one.
     pub in_other_cluster: Vec<&'a HostName>,
-    /// The refusal if two clusters have a quorum and the operator has not chosen one.
+    /// The split-brain refusal, if two clusters have a quorum and the operator has not chosen one.
     pub split: Option<Note>,
     /// The member list of a running member. It includes peers that the member cannot reach.
     pub known: Option<&'a [EtcdMember]>,
@@ -30,15 +30,15 @@ pub(super) enum MemberState<'a> {
     /// etcd has another host under this name, or at this address.
     IdentityConflict(Note),
     Unreachable,
-    /// A member that has its data.
+    /// A member whose data directory is intact.
     Member {
         learner: bool,
     },
     /// A new host, or one that has lost the data of the given member.
     Newcomer(Option<&'a EtcdMember>),
-    /// Its data is gone, and no member list is available.
+    /// The data is gone, and no member list is available.
     DataLost,
-    /// It is not known to have ever had data.
+    /// The host is not known to have ever had data.
     Blank,
 }
 
@@ -51,12 +51,12 @@ impl<'a> Group<'a> {
         let chosen = working.iter().find(|(host, _)| Some(&host.name) == view.recover_with);
         let surviving = chosen.or(working.first());
         let known = surviving.or(lists.first()).map(|(_, known)| *known);
-        let of_another =
+        let is_other_cluster =
             |(_, own): &&MemberList<'_>| surviving.is_some_and(|(_, known)| !split::is_same_cluster(own, known));
-        let rival = working.iter().find(of_another).filter(|_| chosen.is_none());
+        let rival = working.iter().find(is_other_cluster).filter(|_| chosen.is_none());
         let split =
             working.first().zip(rival).map(|((one, _), (other, _))| split::two_clusters(&one.name, &other.name));
-        let in_other_cluster: Vec<_> = lists.iter().filter(of_another).map(|(host, _)| &host.name).collect();
+        let in_other_cluster: Vec<_> = lists.iter().filter(is_other_cluster).map(|(host, _)| &host.name).collect();
         let has_data = |h: &&Host| {
             view.fact(&h.name, &etcd.data_query(view.cluster)) == Some(&true)
                 && !in_other_cluster.contains(&&h.name)
@@ -76,7 +76,7 @@ impl<'a> Group<'a> {
             split,
             known,
         };
-        // If the others have a quorum without it, its data belongs to another cluster.
+        // If the others have a quorum without the local-only member, its data belongs to another cluster.
         if !local_only.is_empty() && !group.has_voter_majority() {
             group.populated = group.members.iter().copied().filter(has_data).collect();
             group.local_only = local_only.first().copied();
@@ -97,7 +97,7 @@ impl<'a> Group<'a> {
             return MemberState::IdentityConflict(refusal);
         }
         let member = self.all().find(|m| has_name_of(m, host));
-        // It has been added, but has not started yet.
+        // The member has been added, but has not started yet.
         let expected = self.all().any(|m| m.name.is_empty() && self.is_at(m, host));
         let has_data = self.populated.iter().any(|h| h.name == host.name);
         match self.known {
@@ -122,33 +122,33 @@ impl<'a> Group<'a> {
         candidates.iter().copied().find(|host| host.name == *name)
     }
 
-    /// Members that the file does not name.
+    /// The members that are not in the cluster file.
     pub fn unknown_members(&self) -> Vec<String> {
-        let named = |m: &&EtcdMember| self.members.iter().any(|h| has_name_of(m, h) || self.is_at(m, h));
-        self.all().filter(|m| !named(m) && !m.name.is_empty()).map(|m| m.name.clone()).collect()
+        let is_declared = |m: &&EtcdMember| self.members.iter().any(|h| has_name_of(m, h) || self.is_at(m, h));
+        self.all().filter(|m| !is_declared(m) && !m.name.is_empty()).map(|m| m.name.clone()).collect()
     }
 
     /// Removes learners that are unreachable or not in the file. etcd allows one learner, so they block other joins.
     pub fn remove_stale_learners(&self) -> Vec<Resource> {
-        let comes = |m: &&EtcdMember| {
+        let can_join = |m: &&EtcdMember| {
             self.members.iter().any(|h| (has_name_of(m, h) || self.is_at(m, h)) && self.is_reachable(&h.name))
         };
-        let through: Vec<_> = self.populated.iter().map(|h| self.etcd.client(self.view.cluster, h)).collect();
-        let leaves = |m: &EtcdMember| {
+        let endpoints: Vec<_> = self.populated.iter().map(|h| self.etcd.client(self.view.cluster, h)).collect();
+        let removal = |m: &EtcdMember| {
             let change = EtcdChange::Leave { peer_url: m.peer_urls.first()?.clone() };
-            Some(self.etcd.member(m.name.clone(), through.clone(), change))
+            Some(self.etcd.member(m.name.clone(), endpoints.clone(), change))
         };
-        self.all().filter(|m| m.learner && !comes(m)).filter_map(leaves).collect()
+        self.all().filter(|m| m.learner && !can_join(m)).filter_map(removal).collect()
     }
 
     /// Removes the other voters that have lost their data, because etcd adds no member while a voter is missing.
     pub fn remove_dataless_voters(&self, joining: &Host) -> Vec<Resource> {
-        let emptied = |h: &&&Host| {
+        let has_lost_data = |h: &&&Host| {
             h.name != joining.name && matches!(self.member_state(h), MemberState::Newcomer(Some(m)) if !m.learner)
         };
-        let leaves =
+        let removal =
             |h: &&Host| self.change(h, EtcdChange::Leave { peer_url: self.etcd.peer_url(self.view.cluster, h) });
-        self.members.iter().filter(emptied).map(leaves).collect()
+        self.members.iter().filter(has_lost_data).map(removal).collect()
     }
 
     /// The members in join order: existing learners first.
@@ -161,11 +161,12 @@ impl<'a> Group<'a> {
     /// Whether the voters with data form a quorum.
     pub fn has_voter_majority(&self) -> bool {
         let votes = self.all().filter(|m| !m.learner).count();
-        let agree = self.populated.iter().filter(|h| self.all().any(|m| has_name_of(m, h) && !m.learner)).count();
-        agree * 2 > votes
+        let voters_with_data =
+            self.populated.iter().filter(|h| self.all().any(|m| has_name_of(m, h) && !m.learner)).count();
+        voters_with_data * 2 > votes
     }
 
-    /// Voters that cannot be reached: etcd takes new members only while every present one is connected.
+    /// Voters that cannot be reached: etcd adds members only while all existing ones are connected.
     pub fn unreachable_voters(&self) -> Vec<&'a str> {
         let reached = |m: &&EtcdMember| self.members.iter().any(|h| has_name_of(m, h) && self.is_reachable(&h.name));
         self.all().filter(|m| !m.learner && !reached(m)).map(|m| m.name.as_str()).collect()
@@ -181,7 +182,7 @@ impl<'a> Group<'a> {
         }
     }
 
-    /// With a quorum of data somewhere, only the running quorum can say whether a member ever voted.
+    /// Whether a quorum may have formed before. If so, only a running quorum can tell whether a member has ever voted.
     pub fn may_have_had_quorum(&self) -> bool {
         let absent = self.view.absent(&self.members).len();
         self.populated.len() + absent > self.members.len() / 2
@@ -190,13 +191,13 @@ impl<'a> Group<'a> {
 
     /// A change to a host's member, sent through the other members that have data.
     pub fn change(&self, host: &Host, change: EtcdChange) -> Resource {
-        let through = self
+        let endpoints = self
             .populated
             .iter()
             .filter(|h| h.name != host.name)
             .map(|h| self.etcd.client(self.view.cluster, h))
             .collect();
-        self.etcd.member(host.name.to_string(), through, change)
+        self.etcd.member(host.name.to_string(), endpoints, change)
     }
 
     fn is_at(&self, member: &EtcdMember, host: &Host) -> bool {
@@ -209,8 +210,8 @@ impl<'a> Group<'a> {
             Some(member) if self.is_at(member, host) => return None,
             Some(member) => Note::new("etcd-member-moved").with("was", member.peer_urls.join(", ")),
             None => {
-                let here = known.iter().find(|m| self.is_at(m, host) && !m.name.is_empty())?;
-                Note::new("etcd-member-renamed").with("was", &here.name)
+                let at_address = known.iter().find(|m| self.is_at(m, host) && !m.name.is_empty())?;
+                Note::new("etcd-member-renamed").with("was", &at_address.name)
             }
         };
         Some(note.with("host", &host.name).with("address", host.address))

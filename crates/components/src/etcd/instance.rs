@@ -36,7 +36,6 @@ pub(super) const UNIT: &str = crate::shared::units::ETCD;
 pub(super) const KUBERNETES_UNIT: &str = crate::shared::units::KUBE_ETCD;
 /// The units of the cluster's own etcd and of Kubernetes' etcd.
 pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
-/// The member's environment file.
 pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
 const CERTIFICATES: &str = "/etc/quorate/etcd";
 const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
@@ -52,7 +51,7 @@ pub enum Etcd {
 }
 
 impl Etcd {
-    /// The one in which Kubernetes keeps its data.
+    /// The etcd cluster that stores Kubernetes' data.
     pub(crate) fn under_kubernetes(cluster: &Cluster) -> Self {
         if cluster.shares_etcd() { Self::Own } else { Self::OfKubernetes }
     }
@@ -149,11 +148,11 @@ impl Etcd {
         Resource::Unit { name: self.unit().to_owned(), enabled: true, active }
     }
 
-    pub(super) fn member(self, member: String, through: Vec<SocketAddr>, change: EtcdChange) -> Resource {
-        Resource::EtcdMember { member, through, change, of_kubernetes: !self.is_own() }
+    pub(super) fn member(self, member: String, endpoints: Vec<SocketAddr>, change: EtcdChange) -> Resource {
+        Resource::EtcdMember { member, through: endpoints, change, of_kubernetes: !self.is_own() }
     }
 
-    /// Marks the plan's notes as being about Kubernetes' etcd, if they are.
+    /// For Kubernetes' etcd, labels the plan's notes to distinguish them from those of the cluster's own etcd.
     pub(super) fn label_notes(self, mut membership: MembershipPlan) -> MembershipPlan {
         let reasons = membership.starts.values_mut().filter_map(|start| match start {
             Start::Waits(note) | Start::Refused(note) => Some(note),

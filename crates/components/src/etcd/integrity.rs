@@ -13,10 +13,11 @@ use crate::component::ClusterFacts;
 use crate::shared::agent_config::Access;
 use crate::shared::{plain_file, render};
 
-/// Keeps a member from starting, and contains the evidence. It is relative to the data directory and moves with the data.
+/// A file that prevents a member from starting and contains the evidence of corruption. The path is relative to the
+/// data directory, so that it moves with the data.
 pub const DAMAGE_MARKER: &str = "member/quorate-damaged";
 
-/// A host's own member, as the checks on that host see it.
+/// The local etcd member's settings for the integrity checks.
 pub struct LocalMember {
     pub unit: &'static str,
     pub access: Access,
@@ -59,7 +60,7 @@ impl Etcd {
         query::file(self.damage_marker(cluster))
     }
 
-    /// Why a host's member was stopped as damaged, if it was.
+    /// The reason why a host's member was stopped as damaged, if it was.
     pub(super) fn damage(self, view: ClusterFacts<'_>, host: &HostName) -> Option<Note> {
         let evidence = view.fact(host, &self.damage_query(view.cluster))?.as_ref()?;
         Some(Note::new("etcd-damaged").with("evidence", evidence))

@@ -23,12 +23,12 @@ use crate::shared::placement;
 use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
 
 const ETCD_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
-/// Changes nothing for a member that has data.
+/// A member that has data ignores this setting.
 const ETCD_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
 /// Starts a member as a new single-member cluster with its existing data.
 pub(super) const FORCE_NEW_CLUSTER: &str = "ETCD_FORCE_NEW_CLUSTER=true";
 
-/// Decides for every reached member how it starts.
+/// Decides how each reachable member starts.
 pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     let group = Group::new(etcd, view);
     if let Some(split) = &group.split {
@@ -37,8 +37,8 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
         return MembershipPlan { starts, ..MembershipPlan::default() };
     }
     // `--recover-with` applies only if the quorum is lost.
-    let left = view.recover_with.filter(|_| group.lost_quorum());
-    if let Some(survivor) = left.and_then(|name| group.recovery_source(name)) {
+    let requested = view.recover_with.filter(|_| group.lost_quorum());
+    if let Some(survivor) = requested.and_then(|name| group.recovery_source(name)) {
         return recover(&group, survivor);
     }
     if let Some(host) = group.local_only.filter(|_| group.lost_quorum()) {
@@ -53,7 +53,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     }
     let (mut joining, mut lost): (Vec<HostName>, Vec<&str>) = (vec![], vec![]);
     let mut damaged: Vec<&str> = vec![];
-    let mut room_made = false;
+    let mut dataless_removed = false;
     let absent: Vec<_> = view.absent(&group.members).iter().map(|host| host.name.as_str()).collect();
     for host in group.join_order() {
         let damage = etcd.damage(view, &host.name);
@@ -64,7 +64,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
         let start = match group.member_state(host) {
             MemberState::Unreachable => continue,
             MemberState::IdentityConflict(refusal) => Start::Refused(refusal),
-            // It joins in the next pass of the run.
+            // The member joins in the next pass of the run.
             _ if group.in_other_cluster.contains(&&host.name) => {
                 Start::Clear(vec![etcd.runs(false), group.change(host, EtcdChange::SetAside { restored: false })])
             }
@@ -73,9 +73,9 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
                 joining.push(host.name.clone());
                 Start::Plain
             }
-            MemberState::Newcomer(former) => match join(&group, host, former, joining.last(), room_made) {
+            MemberState::Newcomer(former) => match join(&group, host, former, joining.last(), dataless_removed) {
                 Ok(start) => {
-                    room_made = true;
+                    dataless_removed = true;
                     let rejoining = if damage.is_some() { &mut damaged } else { &mut lost };
                     rejoining.extend(former.map(|_| host.name.as_str()));
                     joining.push(host.name.clone());
@@ -122,10 +122,10 @@ fn join(
     host: &Host,
     former: Option<&EtcdMember>,
     after: Option<&HostName>,
-    room_made: bool,
+    dataless_removed: bool,
 ) -> Result<Start, Start> {
     if !group.has_voter_majority() {
-        // It would vote without the log that it acknowledged, and there is no quorum to remove its old member.
+        // The member would vote without the log that it acknowledged, and there is no quorum to remove its old member.
         return Err(Start::Refused(
             Note::new("etcd-member-lost-data").with("host", &host.name).with("component", group.etcd.id()),
         ));
@@ -133,19 +133,19 @@ fn join(
     let absent = group.unreachable_voters();
     if !absent.is_empty() {
         let note = Note::new("etcd-join-needs-all").with("host", &host.name).with("absent", absent.join(", "));
-        // A new host can be added later. An existing one waits, so that the rest of it is still repaired.
+        // A new host can be added later. An existing one waits, so that its other components are still repaired.
         return Err(if former.is_some() { Start::Waits(note) } else { Start::Refused(note) });
     }
     let join =
         EtcdChange::Join { peer_url: group.etcd.peer_url(group.view.cluster, host), flag: group.etcd.flag().into() };
     // Stop it first: a member in a restart loop would consume the start flag.
-    let ended = group.etcd.runs(false);
-    let room = if room_made { vec![] } else { group.remove_dataless_voters(host) };
-    let flags = [vec![ended], room, vec![group.change(host, join)]].concat();
+    let stop_unit = group.etcd.runs(false);
+    let removals = if dataless_removed { vec![] } else { group.remove_dataless_voters(host) };
+    let flags = [vec![stop_unit], removals, vec![group.change(host, join)]].concat();
     Ok(Start::With { flags, after: after.cloned().into_iter().collect() })
 }
 
-/// The bootstrap, or the rest of an interrupted one.
+/// Starts the bootstrap, or resumes an interrupted one.
 fn bootstrap(group: &Group<'_>, host: &Host) -> Start {
     let absent = group.view.absent(&group.members);
     if group.populated.is_empty() && !absent.is_empty() {
@@ -188,8 +188,8 @@ fn recover(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     let damaged = etcd.damage(view, &survivor.name).is_some();
     let accept = damaged.then(|| group.change(survivor, EtcdChange::AcceptDamaged));
     let before = prepare_single_member(etcd, view.cluster, survivor, accept, FORCE_NEW_CLUSTER);
-    let runs = view.fact(&survivor.name, &etcd.unit_query()).is_some_and(|unit| unit.active == "active");
-    if runs {
+    let is_active = view.fact(&survivor.name, &etcd.unit_query()).is_some_and(|unit| unit.active == "active");
+    if is_active {
         membership.then.insert(survivor.name.clone(), [before, vec![etcd.runs(true)]].concat());
     } else {
         membership.starts.insert(survivor.name.clone(), Start::With { flags: before, after: vec![] });
@@ -211,31 +211,32 @@ fn disarm_corruption_alarm(etcd: Etcd, cluster: &Cluster, survivor: &Host) -> Re
     etcd.member(survivor.name.to_string(), vec![etcd.client(cluster, survivor)], EtcdChange::Disarm)
 }
 
-/// Prepares a member's next start as a single-member cluster, with `env` in its start flag. `first` prepares its data.
+/// Prepares a member's next start as a single-member cluster, with `env` in its start flag. `prepare_data` runs before
+/// the start.
 fn prepare_single_member(
     etcd: Etcd,
     cluster: &Cluster,
     survivor: &Host,
-    first: Option<Resource>,
+    prepare_data: Option<Resource>,
     env: &str,
 ) -> Vec<Resource> {
     let flag = |content| Resource::Flag { path: etcd.flag().into(), content };
     // Stopping the unit deletes the start flag, so stop it first.
     let mut resources = vec![etcd.runs(false)];
     if !etcd.is_own() || !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::Replication(_))) {
-        resources.extend(first.into_iter().chain([flag(format!("{env}\n"))]));
+        resources.extend(prepare_data.into_iter().chain([flag(format!("{env}\n"))]));
         return resources;
     }
     // etcd also records which hosts have every database write, and that record may now be stale. Delete it while only
     // this host can connect, so that no agent reads it.
-    let own = SocketAddr::from((Ipv4Addr::LOCALHOST, cluster.etcd.client_port));
-    let listens = format!("ETCD_LISTEN_CLIENT_URLS=https://{own}\n");
-    let change = |change| etcd.member(survivor.name.to_string(), vec![own], change);
-    resources.push(Resource::Flag { path: LOCAL_ONLY.into(), content: listens.clone() });
-    resources.extend(first);
+    let loopback = SocketAddr::from((Ipv4Addr::LOCALHOST, cluster.etcd.client_port));
+    let listen_setting = format!("ETCD_LISTEN_CLIENT_URLS=https://{loopback}\n");
+    let change = |change| etcd.member(survivor.name.to_string(), vec![loopback], change);
+    resources.push(Resource::Flag { path: LOCAL_ONLY.into(), content: listen_setting.clone() });
+    resources.extend(prepare_data);
     resources.extend([
-        // The unit of an earlier release reads this file alone.
-        flag(format!("{env}\n{listens}")),
+        // The unit of an earlier release reads only this file.
+        flag(format!("{env}\n{listen_setting}")),
         etcd.runs(true),
         change(EtcdChange::Disarm),
         change(EtcdChange::Forget { prefix: wire::database::replication::KEYS.to_owned() }),
@@ -255,7 +256,7 @@ pub fn restore_steps(
 ) -> Vec<(HostName, Vec<Resource>)> {
     let members = etcd.members(cluster);
     let change = |member: &Host, change| etcd.member(member.name.to_string(), vec![], change);
-    let aside = |member: &Host, restored| change(member, EtcdChange::SetAside { restored });
+    let set_aside = |member: &Host, restored| change(member, EtcdChange::SetAside { restored });
     let Some(first) = members.iter().find(|member| member.name == *host) else { return vec![] };
     let restore = EtcdChange::Restore { snapshot: snapshot.to_owned(), peer_url: etcd.peer_url(cluster, first) };
     let mut steps = vec![(host.clone(), vec![change(first, restore)])];
@@ -265,8 +266,8 @@ pub fn restore_steps(
     steps.extend(halt_grpc_proxies(cluster).filter(|_| etcd.carries_kubernetes(cluster)));
     // No other member may keep running with its old data.
     let others = members.iter().filter(|member| member.name != *host);
-    steps.extend(others.map(|member| (member.name.clone(), vec![etcd.runs(false), aside(member, false)])));
-    let prepare = prepare_single_member(etcd, cluster, first, Some(aside(first, true)), ETCD_EXISTING);
+    steps.extend(others.map(|member| (member.name.clone(), vec![etcd.runs(false), set_aside(member, false)])));
+    let prepare = prepare_single_member(etcd, cluster, first, Some(set_aside(first, true)), ETCD_EXISTING);
     steps
         .push((host.clone(), [prepare, vec![etcd.runs(true), disarm_corruption_alarm(etcd, cluster, first)]].concat()));
     steps

@@ -85,7 +85,7 @@ impl Component for EtcdCluster {
         members.sort_by_key(|h| h.address);
         let members: Vec<_> =
             members.iter().map(|h| format!("{}={}", h.name, self.etcd.peer_url(at.cluster, h))).collect();
-        let ([client_port, peer_port], additions) =
+        let ([client_port, peer_port], drop_in_dir) =
             (self.etcd.listens(at.cluster), format!("/etc/systemd/system/{}.d", self.etcd.unit()));
         let guard = render(
             include_str!("quorate-data.conf.j2"),
@@ -94,9 +94,9 @@ impl Component for EtcdCluster {
         let common_name = format!("{}.{}", at.host.name, at.cluster.name);
         let mut resources = vec![
             Resource::package(PACKAGE),
-            // Restores snapshots, possibly when no package source is available.
+            // Needed to restore snapshots, possibly when no package source is available.
             Resource::package(CLIENT),
-            // The package creates it only once, so it is missing after a disk is replaced.
+            // The package creates this directory only once, so it is missing after a disk is replaced.
             directory(self.etcd.data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
             directory(self.etcd.certificates(), "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
@@ -119,9 +119,9 @@ impl Component for EtcdCluster {
                 restart(),
                 vec![ETCD_MEMBERS.to_owned()],
             ),
-            directory(&additions, "root", "root", 0o755),
+            directory(&drop_in_dir, "root", "root", 0o755),
             deferred_file(
-                &format!("{additions}/quorate.conf"),
+                &format!("{drop_in_dir}/quorate.conf"),
                 render(
                     include_str!("etcd.service.j2"),
                     context! { flag => self.etcd.flag(), settings => self.etcd.settings(), local_only => self.etcd.is_own().then_some(LOCAL_ONLY) },
@@ -131,7 +131,7 @@ impl Component for EtcdCluster {
                 vec!["TimeoutStopSec=".to_owned(), format!("EnvironmentFile=-{LOCAL_ONLY}"), "#".to_owned()],
             ),
             // Takes effect at the next start, and needs no restart.
-            plain_file(&format!("{additions}/quorate-data.conf"), guard, vec![]),
+            plain_file(&format!("{drop_in_dir}/quorate-data.conf"), guard, vec![]),
         ];
         if !self.etcd.is_own() {
             resources.extend(version::resources(at.cluster));
@@ -143,7 +143,7 @@ impl Component for EtcdCluster {
 
     fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
         let mut resources = self.desired(at);
-        // Such a host may have no package source, and uses the CAs that it has.
+        // A host with an engine image may have no package source, so it keeps its existing CAs.
         resources.retain(|resource| *resource != version::trusted_cas());
         Some(images::with_image(resources, image, &at.facts.links, packages))
     }
@@ -156,12 +156,12 @@ impl Component for EtcdCluster {
 
 impl Preflight for EtcdCluster {
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        let ours = if self.etcd.is_own() { self.etcd.listens(at.cluster) } else { return vec![] };
+        let etcd_ports = if self.etcd.is_own() { self.etcd.listens(at.cluster) } else { return vec![] };
         let others = self.catalog.on(at.cluster, at.host).filter(|other| other.id() != ID);
         let ports =
             others.flat_map(|other| other.ports(at.cluster, at.host).into_iter().map(|port| (other.id(), port)));
         let shared = |(other, port)| match port {
-            Port::Tcp(port, _) if ours.contains(&port) => {
+            Port::Tcp(port, _) if etcd_ports.contains(&port) => {
                 Some(Note::new("etcd-port-shared").with("port", port).with("component", other))
             }
             _ => None,
@@ -170,15 +170,15 @@ impl Preflight for EtcdCluster {
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
-        let chosen = |port: &u16| !model::ETCD_PORTS.contains(port);
-        let ports: Vec<_> = [cluster.etcd.client_port, cluster.etcd.peer_port].into_iter().filter(chosen).collect();
+        let is_custom = |port: &u16| !model::ETCD_PORTS.contains(port);
+        let ports: Vec<_> = [cluster.etcd.client_port, cluster.etcd.peer_port].into_iter().filter(is_custom).collect();
         let clash = |host: &Host| {
             // Services report their own port conflicts.
             let others = self.catalog.on(cluster, host).filter(|c| ![ID, ids::SERVICE].contains(&c.id()));
-            let taken = others.flat_map(|c| c.ports(cluster, host).into_iter().map(|port| (c.id(), port)));
-            let taken =
-                taken.filter_map(|(by, port)| if let Port::Tcp(port, _) = port { Some((by, port)) } else { None });
-            let (other, port) = taken.chain([("SSH", host.ssh.port)]).find(|(_, port)| ports.contains(port))?;
+            let used = others.flat_map(|c| c.ports(cluster, host).into_iter().map(|port| (c.id(), port)));
+            let used =
+                used.filter_map(|(owner, port)| if let Port::Tcp(port, _) = port { Some((owner, port)) } else { None });
+            let (other, port) = used.chain([("SSH", host.ssh.port)]).find(|(_, port)| ports.contains(port))?;
             Some(Note::new("etcd-port-clash").with("host", &host.name).with("other", other).with("port", port))
         };
         let members = if self.etcd.is_own() && !ports.is_empty() { self.hosts(cluster) } else { vec![] };
@@ -186,13 +186,13 @@ impl Preflight for EtcdCluster {
     }
 
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        let (was, wanted) = (&before.etcd, &after.etcd);
-        if self.etcd.is_own() && (was.by, wanted.by) == (Owner::Quorate, Owner::Platform) {
+        let (current, wanted) = (&before.etcd, &after.etcd);
+        if self.etcd.is_own() && (current.by, wanted.by) == (Owner::Quorate, Owner::Platform) {
             return Some(Note::new("etcd-stays"));
         }
-        let moves = (was.client_port, was.peer_port) != (wanted.client_port, wanted.peer_port);
-        let note = || Note::new("etcd-ports-fixed").with("client", was.client_port).with("peer", was.peer_port);
-        (self.etcd.is_own() && moves && !before.etcd_members().is_empty()).then(note)
+        let ports_change = (current.client_port, current.peer_port) != (wanted.client_port, wanted.peer_port);
+        let note = || Note::new("etcd-ports-fixed").with("client", current.client_port).with("peer", current.peer_port);
+        (self.etcd.is_own() && ports_change && !before.etcd_members().is_empty()).then(note)
     }
 }
 
@@ -218,19 +218,19 @@ impl Membership for EtcdCluster {
     /// for five seconds, which stalls the cluster for longer than the database's lease.
     fn disconnect_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let members = self.etcd.members(cluster);
-        let (peer_port, through) = (self.etcd.listens(cluster)[1], vec![]);
+        let (peer_port, endpoints) = (self.etcd.listens(cluster)[1], vec![]);
         let lost = members.iter().find(|host| host.name == *leaving);
         let change = lost.map(|host| EtcdChange::Disconnect { address: host.address, peer_port });
-        change.map(|change| self.etcd.member(leaving.to_string(), through, change)).into_iter().collect()
+        change.map(|change| self.etcd.member(leaving.to_string(), endpoints, change)).into_iter().collect()
     }
 
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
         let members = self.etcd.members(cluster);
         let others = members.iter().filter(|h| h.name != *leaving).copied();
-        let (member, through) = (leaving.to_string(), others.map(|h| self.etcd.client(cluster, h)).collect());
-        let leaves = members.iter().find(|h| h.name == *leaving);
-        let change = leaves.map(|host| EtcdChange::Leave { peer_url: self.etcd.peer_url(cluster, host) });
-        change.map(|change| self.etcd.member(member, through, change)).into_iter().collect()
+        let (member, endpoints) = (leaving.to_string(), others.map(|h| self.etcd.client(cluster, h)).collect());
+        let departing = members.iter().find(|h| h.name == *leaving);
+        let change = departing.map(|host| EtcdChange::Leave { peer_url: self.etcd.peer_url(cluster, host) });
+        change.map(|change| self.etcd.member(member, endpoints, change)).into_iter().collect()
     }
 
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
@@ -260,11 +260,11 @@ impl FailureModel for EtcdCluster {
             return vec![];
         }
         let quorum = || Rule::majority(members.iter().map(|h| Rule::up(self.etcd.id(), &h.name)).collect());
-        let serves = [
+        let provided = [
             (self.etcd.is_own(), Capability::Coordination),
             (self.etcd.carries_kubernetes(cluster), Capability::Control),
         ];
-        serves.into_iter().filter(|(does, _)| *does).map(|(_, capability)| (capability, quorum())).collect()
+        provided.into_iter().filter(|(applies, _)| *applies).map(|(_, capability)| (capability, quorum())).collect()
     }
 
     fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
@@ -293,19 +293,19 @@ impl Monitoring for EtcdCluster {
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let mut awaited = self.probes(cluster, host);
+        let mut probes = self.probes(cluster, host);
         // Members join one at a time, so the first must not wait for the last.
-        for probe in &mut awaited {
+        for probe in &mut probes {
             if let ProbeKind::Etcd { members, .. } = &mut probe.kind {
                 members.clear();
             }
         }
-        awaited
+        probes
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // Only etcd can read the member's certificate.
-        let by_agent = |mut probe: Probe| {
+        let for_agent = |mut probe: Probe| {
             match (&mut probe.kind, self.etcd.health(cluster).filter(|_| !self.etcd.is_own())) {
                 (ProbeKind::Etcd { ca, certificate, key, .. }, None) => {
                     (*ca, *certificate, *key) = credentials::agent_certificate()
@@ -318,7 +318,7 @@ impl Monitoring for EtcdCluster {
             }
             (None, probe)
         };
-        self.probes(cluster, host).into_iter().map(by_agent).collect()
+        self.probes(cluster, host).into_iter().map(for_agent).collect()
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
@@ -338,8 +338,8 @@ impl Monitoring for EtcdCluster {
     }
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        let named = |(host, note)| (host, if self.etcd.is_own() { note } else { Note::of_kube_etcd(&note) });
-        split::detect_split(self.etcd.id(), reports).map(named).into_iter().collect()
+        let label = |(host, note)| (host, if self.etcd.is_own() { note } else { Note::of_kube_etcd(&note) });
+        split::detect_split(self.etcd.id(), reports).map(label).into_iter().collect()
     }
 }
 
@@ -360,31 +360,31 @@ pub fn access(endpoints: &[SocketAddr]) -> Access {
     Etcd::Own.access(endpoints)
 }
 
-/// The same for Kubernetes' etcd.
+/// Like [`access`], for Kubernetes' etcd.
 pub fn access_of_kubernetes(endpoints: &[SocketAddr]) -> Access {
     Etcd::OfKubernetes.access(endpoints)
 }
 
-/// The same with the agent's certificate, which every host has.
+/// Like [`access`], with the agent's certificate, which every host has.
 pub fn access_of_agent(endpoints: &[SocketAddr]) -> Access {
     let (ca, certificate, key) = credentials::agent_certificate();
     Access { endpoints: endpoints.to_owned(), ca, certificate, key }
 }
 
-/// The local member's data directory, from the contents of its [`instance::SETTINGS`].
+/// The local member's data directory, from the contents of its [`instance::ENV_FILE`].
 pub fn own_data(settings: &str) -> &'static str {
-    let named = settings.lines().find_map(|line| line.strip_prefix("ETCD_DATA_DIR="));
-    ETCD_DATA.into_iter().find(|directory| Some(*directory) == named).unwrap_or(ETCD_DATA[0])
+    let configured = settings.lines().find_map(|line| line.strip_prefix("ETCD_DATA_DIR="));
+    ETCD_DATA.into_iter().find(|directory| Some(*directory) == configured).unwrap_or(ETCD_DATA[0])
 }
 
-/// The note that the member with these [`instance::SETTINGS`] is [`LOCAL_ONLY`].
+/// The note that an unfinished restore limits the member to local clients, from its [`instance::ENV_FILE`].
 pub fn own_local_only(settings: &str) -> Note {
     membership::unfinished_restore_note(
         settings.lines().find_map(|line| line.strip_prefix("ETCD_NAME=")).unwrap_or("HOST"),
     )
 }
 
-/// The local member's loopback address, from the contents of its [`instance::SETTINGS`].
+/// The local member's loopback address, from the contents of its [`instance::ENV_FILE`].
 pub fn own_address(settings: &str) -> SocketAddr {
     let urls = settings.lines().find_map(|line| line.strip_prefix("ETCD_LISTEN_CLIENT_URLS="));
     let port = urls.and_then(|urls| urls.rsplit_once(':')?.1.parse().ok());

@@ -1,4 +1,4 @@
-//! Gives etcd's members other names and addresses, and keeps every member's log.
+//! Changes the names and addresses of etcd's members, preserving every member's log.
 //!
 //! Peer URLs are stored in the replicated log, so changing them takes a quorum, and members that have all moved cannot
 //! find each other. They therefore start once with a local proxy that redirects the former addresses to the new ones.
@@ -30,9 +30,9 @@ pub(super) fn plan(
     desired: impl Fn(HostFacts<'_>) -> Vec<Resource>,
 ) -> Result<Relocation, Note> {
     let (members, voters) = (etcd.members(view.cluster), voters(etcd, view));
-    let of_members: Vec<_> =
+    let member_moves: Vec<_> =
         moves.iter().filter(|change| members.iter().any(|host| host.name.as_str() == change.name)).collect();
-    if of_members.is_empty() {
+    if member_moves.is_empty() {
         return Ok(Relocation::default());
     }
     if voters.len() * 2 <= members.len() {
@@ -40,7 +40,7 @@ pub(super) fn plan(
         return Err(Note::new("relocation-no-quorum").with("component", etcd.id()).with("hosts", missing.join(", ")));
     }
     let peer = |address| SocketAddr::new(address, etcd.listens(view.cluster)[1]);
-    let readdressed = of_members.iter().filter(|change| change.is_readdressed());
+    let readdressed = member_moves.iter().filter(|change| change.is_readdressed());
     let moved: Vec<_> = readdressed.map(|change| (peer(change.former_address), peer(change.address))).collect();
     let change =
         |host: &Host, change| etcd.member(host.name.to_string(), vec![etcd.client(view.cluster, host)], change);
@@ -61,7 +61,7 @@ pub(super) fn plan(
         relocation.reconnect.push((at.host.name.clone(), resources.collect()));
         relocation.finish.push((at.host.name.clone(), vec![etcd.runs(false)]));
     }
-    // The first one updates the URLs. The others wait until they have applied that, before any of them stops.
+    // The first voter updates the URLs. The others wait until they have applied that, before any of them stops.
     for host in voters.into_iter().filter(|_| !moved.is_empty()) {
         let update = EtcdChange::UpdatePeers { moved: moved.clone() };
         relocation.update.push((host.name.clone(), vec![change(host, update)]));

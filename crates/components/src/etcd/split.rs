@@ -34,15 +34,15 @@ pub(super) fn two_clusters(one: &HostName, other: &HostName) -> Note {
 /// Detects a split from probe reports: two members accept writes under different leaders, and one does not list the
 /// other.
 pub(super) fn detect_split(component: &str, reports: &Reports) -> Option<(HostName, Note)> {
-    let writes = reports.iter().filter_map(|(host, reports)| {
+    let writable = reports.iter().filter_map(|(host, reports)| {
         let report =
             reports.iter().find(|r| r.component == component && r.ok && r.readings.contains_key(ETCD_MEMBERS))?;
         Some((host, report.readings.get(ETCD_LEADER)?, report.readings.get(ETCD_MEMBERS)?))
     });
-    let writes: Vec<_> = writes.collect();
-    writes.iter().find_map(|(one, leader, members)| {
+    let writable: Vec<_> = writable.collect();
+    writable.iter().find_map(|(one, leader, members)| {
         let unknown = |host: &HostName| members.split(' ').all(|name| name != host.as_str());
-        let (other, ..) = writes.iter().find(|(other, led_by, _)| led_by != leader && unknown(other))?;
+        let (other, ..) = writable.iter().find(|(other, other_leader, _)| other_leader != leader && unknown(other))?;
         Some(((*one).clone(), two_clusters(one, other)))
     })
 }

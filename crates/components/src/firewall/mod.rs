@@ -18,8 +18,8 @@ declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
 /// The traffic that a host must accept or forward.
 pub fn firewall_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<FirewallRule> {
-    let here = catalog.on(cluster, host);
-    port_rules(catalog, cluster, host).into_iter().chain(here.flat_map(|it| it.routed_traffic(cluster))).collect()
+    let components = catalog.on(cluster, host);
+    port_rules(catalog, cluster, host).into_iter().chain(components.flat_map(|it| it.routed_traffic(cluster))).collect()
 }
 
 fn port_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<FirewallRule> {
@@ -41,7 +41,7 @@ fn port_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<FirewallR
     }
     // Client ports are open to any address, including the cluster's hosts.
     let clients = ports.get(&Caller::Clients).cloned().unwrap_or_default();
-    let mut openings = Vec::new();
+    let mut rules = Vec::new();
     for (caller, mut ports) in ports {
         let from: BTreeSet<IpAddr> = match caller {
             Caller::Host => [host.address].into(),
@@ -52,24 +52,24 @@ fn port_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<FirewallR
             ports.retain(|p| !clients.contains(p));
         }
         if !ports.is_empty() {
-            openings.push(FirewallRule::required(Traffic::Tcp(ports), from));
+            rules.push(FirewallRule::required(Traffic::Tcp(ports), from));
         }
     }
     if !udp.is_empty() {
-        openings.push(FirewallRule::required(Traffic::Udp(udp), cluster.hosts.iter().map(|h| h.address).collect()));
+        rules.push(FirewallRule::required(Traffic::Udp(udp), cluster.hosts.iter().map(|h| h.address).collect()));
     }
     if vrrp {
         let others = cluster.hosts.iter().filter(|h| h.name != host.name).map(|h| h.address).collect();
-        openings.push(FirewallRule::required(Traffic::Vrrp, others));
+        rules.push(FirewallRule::required(Traffic::Vrrp, others));
         for link in cluster.service_links(host) {
             let others = cluster.hosts.iter().filter(|h| h.name != host.name);
             let from: BTreeSet<_> = others.filter_map(|h| h.address_on(link.network)).collect();
             // A rule without sources would allow any address.
-            openings.extend((!from.is_empty()).then(|| FirewallRule::required(Traffic::Vrrp, from)));
+            rules.extend((!from.is_empty()).then(|| FirewallRule::required(Traffic::Vrrp, from)));
         }
     }
-    openings.extend(link::firewall_rules(cluster, host));
-    openings
+    rules.extend(link::firewall_rules(cluster, host));
+    rules
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -124,9 +124,9 @@ mod tests {
     use crate::builtin::CATALOG;
 
     #[test]
-    fn rules_follow_from_the_components_on_a_host() {
+    fn firewall_rules_are_derived_from_the_components_on_a_host() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let shown: Vec<String> = firewall_rules(CATALOG, &cluster, &cluster.hosts[0])
+        let actual: Vec<String> = firewall_rules(CATALOG, &cluster, &cluster.hosts[0])
             .into_iter()
             .map(|o| {
                 let from: Vec<_> = o.from.iter().map(|a| a.to_string().replace("10.88.0.", "")).collect();
@@ -144,6 +144,6 @@ mod tests {
             "{80, 3306} from ",
             "vrrp from 12 13",
         ];
-        assert_eq!(shown, expected);
+        assert_eq!(actual, expected);
     }
 }

@@ -20,7 +20,7 @@ pub(super) fn ca_file(backend: &str, tls: &BackendTls, reload: &UnitTrigger) -> 
 /// HAProxy's server options.
 pub(super) fn options(at: HostFacts<'_>, backend: &str, tls: &BackendTls) -> String {
     let ca = match &tls.trust {
-        // `@system-ca` would be the directory of the library that HAProxy was built with, also in the engine image.
+        // `@system-ca` would resolve to the compiled-in directory of HAProxy's TLS library, even with the engine image.
         BackendTrust::System => Some(credentials::ca_bundle(at).display().to_string()),
         BackendTrust::Ca(_) => Some(ca_path(backend)),
         BackendTrust::Any => None,

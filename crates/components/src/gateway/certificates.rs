@@ -29,7 +29,7 @@ pub fn file(endpoint: &Endpoint) -> String {
     }
 }
 
-/// Without the key, for the agent.
+/// The path of the chain without the key, which the agent reads.
 fn public_path(endpoint: &Endpoint) -> String {
     format!("{DIRECTORY}/{}-public.pem", endpoint.name)
 }
@@ -47,9 +47,9 @@ pub(super) fn expiry_warning(report: &ProbeReport) -> Option<Note> {
 }
 
 pub(super) fn desired(at: HostFacts<'_>, reload: &UnitTrigger) -> Vec<Resource> {
-    let secured = placement::endpoints(at.cluster, at.host).filter(|e| e.tls.is_some() && !e.former);
+    let tls_endpoints = placement::endpoints(at.cluster, at.host).filter(|e| e.tls.is_some() && !e.former);
     let (mut resources, mut issued) = (Vec::new(), Vec::new());
-    for endpoint in secured {
+    for endpoint in tls_endpoints {
         if let Some(site) = endpoint.site_certificate() {
             let (private, public) = (file(endpoint), public_path(endpoint));
             resources.extend(site_certificate::files(site, (&private, &public), None, vec![reload.clone()]));

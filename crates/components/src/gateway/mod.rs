@@ -1,4 +1,4 @@
-//! The gateways, where clients come in: a [`proxy`] in front of the services, or a [`page`] while nothing is published.
+//! The ingress gateways: a [`proxy`] in front of the services, or a placeholder [`page`] while nothing is published.
 
 mod backend_tls;
 pub(crate) mod certificates;
@@ -28,7 +28,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     packages: &[page::PACKAGE],
     order: Order {
         after: &[ids::KERNEL],
-        // A version that is rolled back keeps its routes.
+        // Routes change after the services, so that a rolled-back service keeps its routes.
         after_replacing: &[ids::SERVICE],
         before: &[ids::VIP],
         ..Order::ANY
@@ -49,8 +49,8 @@ impl Component for Gateway {
         resources.extend(real_server::desired(at));
         // The former unit holds the ports, and as a leftover it would be stopped only after the new one has started.
         let former = Resource::Unit { name: other.to_owned(), enabled: false, active: false };
-        let ours = at.facts.owned.contains(&former.key()) && !services::runs(at.cluster, at.host, other);
-        resources.extend(ours.then_some(former));
+        let is_managed = at.facts.owned.contains(&former.key()) && !services::runs(at.cluster, at.host, other);
+        resources.extend(is_managed.then_some(former));
         resources.push(Resource::Unit { name: serving.to_owned(), enabled: true, active: true });
         resources
     }
@@ -109,11 +109,11 @@ impl Monitoring for Gateway {
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         // Two probe connections per second would be forwarded to the servers and fill their logs.
-        let quiet = self
+        let local_probes = self
             .probes(cluster, host)
             .into_iter()
             .filter(|p| !matches!(p.kind, ProbeKind::Listens { .. } | ProbeKind::HaproxyBackends { .. }));
-        quiet.map(|p| ((!matches!(p.kind, ProbeKind::Expiry { .. })).then_some(ID), p)).collect()
+        local_probes.map(|p| ((!matches!(p.kind, ProbeKind::Expiry { .. })).then_some(ID), p)).collect()
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

@@ -1,4 +1,4 @@
-//! nginx as the gateway of a cluster that publishes nothing: it serves a page that names the cluster.
+//! nginx as the gateway of a cluster that publishes nothing: it serves a page with the cluster's name.
 
 use std::net::SocketAddr;
 

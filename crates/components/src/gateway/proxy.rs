@@ -1,5 +1,5 @@
 //! HAProxy as the gateway in front of services. Its health checks add and remove servers without a reload, so no old
-//! process lingers for the WebSockets to the other servers.
+//! process has to stay alive for open WebSockets.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +18,7 @@ use crate::shared::units::GATEWAY as UNIT;
 use crate::shared::{directory, plain_file, probe, render};
 
 pub(crate) const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
-/// Returns the cluster and host names. The path is unlikely to collide with a service's.
+/// The health page, which contains the cluster and host names. The path is unlikely to collide with a service's.
 pub const HEALTH: &str = "/.quorate/healthz";
 
 /// gRPC's content types, without gRPC-Web, which is ordinary HTTP.
@@ -26,8 +26,8 @@ const IS_GRPC: &str = " { req.hdr(content-type) -i -m reg ^application/grpc([+;]
 /// The name suffix of a backend that only checks the TLS of another backend's servers.
 const TLS_CHECK: &str = ".tls";
 
-/// The ports at the host's own address, each with the endpoint that answers there: the first that has no other address,
-/// or else the first.
+/// The ports at the host's own address, each with the endpoint served there: the first without a virtual IP, or else
+/// the first.
 pub(super) fn ports<'c>(cluster: &'c Cluster, host: &'c Host) -> BTreeMap<u16, &'c Endpoint> {
     let mut all: Vec<_> = placement::endpoints(cluster, host).filter(|endpoint| !endpoint.former).collect();
     all.sort_by_key(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_)));
@@ -89,7 +89,7 @@ pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     probes
 }
 
-/// Whether a gateway's report names the backend of a service's route, counted from 1, among those without a server.
+/// Whether a gateway reports that the backend of a service's route has no server. `route` counts from 1.
 pub(crate) fn lacks_servers(report: &wire::ProbeReport, service: &Service, route: usize) -> bool {
     let mut empty = report.list(wire::EMPTY);
     empty.any(|backend| backend.strip_suffix(TLS_CHECK).unwrap_or(backend) == backend_name(service, route))
@@ -115,7 +115,7 @@ fn backend_rules(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
         for name in if route.hosts.is_empty() { &any[..] } else { &route.hosts } {
             let host = match name.strip_prefix('*') {
                 _ if name.is_empty() => String::new(),
-                Some(end) => format!(" {{ var(txn.host) -m end {end} }}"),
+                Some(suffix) => format!(" {{ var(txn.host) -m end {suffix} }}"),
                 None => format!(" {{ var(txn.host) -m str {name} }}"),
             };
             let (host, path) = (if grpc { host + IS_GRPC } else { host }, &route.path);
@@ -135,8 +135,8 @@ fn backend_rules(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
     choices.into_iter().map(|(_, backend, when)| context! { backend, when }).collect()
 }
 
-/// The service addresses at which this endpoint answers the directors, which check a gateway over the network on which they
-/// forward to it. If several endpoints share a port and a network, the first one answers for all.
+/// The service addresses at which this endpoint answers the LVS directors' health checks, which use the same network as
+/// the forwarded traffic. If several endpoints share a port and a network, the first one answers for all.
 fn checked_addresses(at: HostFacts<'_>, endpoint: &Endpoint, port: u16) -> Vec<IpAddr> {
     let mut owners = BTreeMap::new();
     for other in placement::endpoints(at.cluster, at.host).filter(|it| it.lvs.is_some() && it.ports.contains(&port)) {
@@ -154,15 +154,15 @@ fn frontend(at: HostFacts<'_>, endpoint: &Endpoint, port: u16) -> Value {
     let vips = at.cluster.vips().filter(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
     let binds = own.then_some(at.host.address).into_iter().chain(checked_addresses(at, endpoint, port)).chain(vips);
     let binds: Vec<_> = binds.map(|address| SocketAddr::new(address, port).to_string()).collect();
-    let (routes, speaks) = (routes(at.cluster, endpoint, port), frontend_protocol(at.cluster, endpoint, port));
+    let (routes, protocol) = (routes(at.cluster, endpoint, port), frontend_protocol(at.cluster, endpoint, port));
     let redirect = endpoint
         .tls
         .as_ref()
-        .filter(|tls| tls.redirect && speaks == FrontendProtocol::Http)
+        .filter(|tls| tls.redirect && protocol == FrontendProtocol::Http)
         .and_then(|tls| tls.ports.first());
     context! {
-        name => format!("{}:{port}", endpoint.name), binds, tcp => speaks == FrontendProtocol::Tcp, choices => backend_rules(&routes),
-        certificate => (speaks == FrontendProtocol::Https).then(|| certificates::file(endpoint)),
+        name => format!("{}:{port}", endpoint.name), binds, tcp => protocol == FrontendProtocol::Tcp, choices => backend_rules(&routes),
+        certificate => (protocol == FrontendProtocol::Https).then(|| certificates::file(endpoint)),
         redirect => redirect.is_some(),
         redirect_port => redirect.filter(|port| **port != 443).map(|port| format!(":{port}")).unwrap_or_default(),
         behind_another => matches!(endpoint.kind, EndpointKind::External { .. }),
@@ -175,16 +175,16 @@ fn server_id(name: &str, taken: &mut BTreeSet<u32>) -> u32 {
     // HAProxy hashes it in twenty bits.
     const IDS: u32 = (1 << 20) - 1;
     let fnv = name.bytes().fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
-    (0..IDS).map(|further| (fnv % IDS + further) % IDS + 1).find(|id| taken.insert(*id)).unwrap_or(1)
+    (0..IDS).map(|offset| (fnv % IDS + offset) % IDS + 1).find(|id| taken.insert(*id)).unwrap_or(1)
 }
 
 fn backend(at: HostFacts<'_>, name: &str, service: &Service, route: &Route) -> Value {
     let (cluster, mut ids) = (at.cluster, BTreeSet::new());
     let tls = route.backend_tls.as_ref().map(|tls| backend_tls::options(at, name, tls));
     let server = |host: &Host| {
-        let at = |port| SocketAddr::new(host.address, port).to_string();
+        let socket = |port| SocketAddr::new(host.address, port).to_string();
         let id = server_id(host.name.as_str(), &mut ids);
-        context! { name => host.name.as_str(), id, address => at(route.port), beside => service.spare_port().map(at) }
+        context! { name => host.name.as_str(), id, address => socket(route.port), beside => service.spare_port().map(socket) }
     };
     let servers: Vec<_> = service.hosts().iter().filter_map(|host| cluster.host(host)).map(server).collect();
     let balance = match route.protocol {
@@ -204,7 +204,7 @@ pub fn configuration() -> String {
 }
 
 pub(super) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
-    let touch = |effect| UnitTrigger { unit: UNIT.to_owned(), effect };
+    let trigger = |effect| UnitTrigger { unit: UNIT.to_owned(), effect };
     let (mut frontends, mut backends, mut ca_files) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
     for endpoint in placement::endpoints(at.cluster, at.host).filter(|endpoint| !endpoint.former) {
         for port in &endpoint.ports {
@@ -212,7 +212,7 @@ pub(super) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
             for (name, service, route) in routes(at.cluster, endpoint, *port) {
                 backends.insert(name.clone(), backend(at, &name, service, route));
                 let tls = route.backend_tls.as_ref();
-                let ca_file = tls.and_then(|tls| backend_tls::ca_file(&name, tls, &touch(UnitEffect::Reload)));
+                let ca_file = tls.and_then(|tls| backend_tls::ca_file(&name, tls, &trigger(UnitEffect::Reload)));
                 ca_files.extend(ca_file.map(|file| (name, file)));
             }
         }
@@ -232,9 +232,9 @@ pub(super) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
         Resource::User { name: AGENT_ACCOUNT.to_owned() },
         directory(DIRECTORY, "root", "root", 0o755),
     ];
-    resources.extend(certificates::desired(at, &touch(UnitEffect::Reload)));
+    resources.extend(certificates::desired(at, &trigger(UnitEffect::Reload)));
     resources.extend(ca_files.into_values());
-    resources.push(plain_file(&path, content, vec![touch(UnitEffect::Reload)]));
-    resources.push(plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![touch(UnitEffect::Restart)]));
+    resources.push(plain_file(&path, content, vec![trigger(UnitEffect::Reload)]));
+    resources.push(plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, vec![trigger(UnitEffect::Restart)]));
     resources
 }

@@ -1,4 +1,4 @@
-//! A gateway as a real server behind IPVS directors.
+//! A gateway as a real server behind LVS directors.
 
 use minijinja::context;
 use model::Role;

@@ -20,7 +20,7 @@ const SECONDS_LEFT: Metric = Metric {
     reading: reading::SECONDS_LEFT,
 };
 
-/// Only `apply` renews them, and a stable cluster may see none for a year.
+/// Only `apply` renews certificates, and a stable cluster may not be applied for a year.
 const EXPIRY_WARNING_S: u64 = 30 * 86_400;
 
 const DESCRIPTOR: Descriptor = Descriptor {

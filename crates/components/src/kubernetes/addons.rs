@@ -46,53 +46,57 @@ impl Membership for Addons {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let (cluster, mut membership) = (view.cluster, MembershipPlan::default());
         let Some(wanted) = &cluster.kubernetes else { return membership };
-        let Some((through, has)) =
-            reachable_nodes(view, cluster.control_plane_nodes()).min_by_key(|(_, has)| has.cluster.is_none())
+        let Some((executor, facts)) =
+            reachable_nodes(view, cluster.control_plane_nodes()).min_by_key(|(_, facts)| facts.cluster.is_none())
         else {
             return membership;
         };
-        let manifest = if let NetworkPlugin::Manifest(place) = &wanted.plugin { Some(place.clone()) } else { None };
+        let manifest =
+            if let NetworkPlugin::Manifest(location) = &wanted.plugin { Some(location.clone()) } else { None };
         let addons = kubernetes::Addons { kubeadm: configuration::addons_configuration(cluster, wanted), manifest };
         let nodes: BTreeMap<_, _> = reachable_nodes(view, cluster.nodes())
             .map(|(host, _)| (host.name.to_string(), roles(cluster, host)))
             .collect();
-        let is_so = |has: &kubernetes::ApiFacts| {
-            has.addons.as_ref() == Some(&addons) && nodes.iter().all(|(name, roles)| has.roles.get(name) == Some(roles))
+        let is_current = |facts: &kubernetes::ApiFacts| {
+            facts.addons.as_ref() == Some(&addons)
+                && nodes.iter().all(|(name, roles)| facts.roles.get(name) == Some(roles))
         };
-        let (done, ready) = (has.cluster.as_ref().is_some_and(is_so), wanted.plugin != NetworkPlugin::None);
-        let secret = installer::wants_etcd_secret(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
+        let (done, ready) = (facts.cluster.as_ref().is_some_and(is_current), wanted.plugin != NetworkPlugin::None);
+        let secret =
+            installer::wants_etcd_secret(cluster) && !facts.cluster.as_ref().is_some_and(|facts| facts.etcd_secret);
         // A failed query must not let a CA rotation skip the pods.
-        let lags = |of: fn(&kubernetes::ApiFacts) -> bool| has.cluster.as_ref().map_or(has.replaced, of);
+        let is_pending =
+            |predicate: fn(&kubernetes::ApiFacts) -> bool| facts.cluster.as_ref().map_or(facts.replaced, predicate);
         // Any control plane node may run the active controllers, so all must have the files first.
-        let same_authorities =
-            reachable_nodes(view, cluster.control_plane_nodes()).all(|(_, other)| other.authorities == has.authorities);
-        let update_pods = same_authorities && lags(|has| has.untold_pods);
-        let restart = update_pods || (secret && has.master.is_some()) || lags(|has| has.outdated_pods);
-        let classes = volumes::classes(cluster, has.cluster.as_ref()).unwrap_or_else(|why| {
-            membership.starts.insert(through.name.clone(), Start::Refused(why));
+        let same_authorities = reachable_nodes(view, cluster.control_plane_nodes())
+            .all(|(_, other)| other.authorities == facts.authorities);
+        let update_pods = same_authorities && is_pending(|facts| facts.untold_pods);
+        let restart = update_pods || (secret && facts.master.is_some()) || is_pending(|facts| facts.outdated_pods);
+        let classes = volumes::classes(cluster, facts.cluster.as_ref()).unwrap_or_else(|why| {
+            membership.starts.insert(executor.name.clone(), Start::Refused(why));
             vec![]
         });
         membership.remarks.extend(classes.iter().filter_map(volumes::remark));
-        let (labels, evictions) = labels::plan(view, has.cluster.as_ref());
-        let (manifests, kept) = manifests::plan(wanted, has.cluster.as_ref());
-        membership.remarks.extend(evictions.into_iter().chain(kept));
-        membership.remarks.extend(pod_network::firewall_remark(cluster, has.cluster.as_ref()));
+        let (labels, evictions) = labels::plan(view, facts.cluster.as_ref());
+        let (manifests, kept_remark) = manifests::plan(wanted, facts.cluster.as_ref());
+        membership.remarks.extend(evictions.into_iter().chain(kept_remark));
+        membership.remarks.extend(pod_network::firewall_remark(cluster, facts.cluster.as_ref()));
         let work = [
             (!done).then_some(Work::Addons { addons, nodes, ready }),
-            (!done || has.cluster.as_ref().is_some_and(|has| has.lacks_network_probe))
+            (!done || facts.cluster.as_ref().is_some_and(|facts| facts.lacks_network_probe))
                 .then(|| pod_network::install_probe(wanted)),
             secret.then_some(Work::EtcdSecret),
             encryption::rewrite(view),
-            lags(|has| has.former_authorities).then_some(Work::ForgetAuthorities),
+            is_pending(|facts| facts.former_authorities).then_some(Work::ForgetAuthorities),
             update_pods.then_some(Work::TellPods),
             restart.then_some(Work::RestartPods),
         ];
         // Labels and taints precede the first pod, and manifests may depend on everything else.
         let work = labels.into_iter().chain(work.into_iter().flatten()).chain(classes).chain(manifests);
-        membership.then.insert(through.name.clone(), work.map(work_resource).collect());
-        let further =
+        membership.then.insert(executor.name.clone(), work.map(work_resource).collect());
+        let additional =
             cluster.control_plane_nodes().into_iter().filter(|host| joining::follows_initial_member(view, host));
-        membership.then.extend(further.map(|host| (host.name.clone(), vec![work_resource(Work::Joined)])));
+        membership.then.extend(additional.map(|host| (host.name.clone(), vec![work_resource(Work::Joined)])));
         membership
     }
 }
@@ -104,14 +108,14 @@ impl Monitoring for Addons {
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        // First, because the first failure is shown while the step waits for the nodes.
+        // The plugin probe comes first, because the first failure is shown while the step waits for the nodes.
         let installs_plugin = cluster.kubernetes.iter().any(|it| matches!(it.plugin, NetworkPlugin::Manifest(_)));
         let plugin = installs_plugin.then(|| probe(ID, "plugin", ProbeKind::Kubernetes(Check::NetworkPlugin)));
         plugin.into_iter().chain(self.probes(cluster, host)).collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        let control_plane = cluster.control_plane_nodes().iter().any(|master| master.name == host.name);
+        let control_plane = cluster.control_plane_nodes().iter().any(|node| node.name == host.name);
         let dns = control_plane.then(|| probe(ID, "dns", ProbeKind::Kubernetes(Check::Resolves)));
         let network = cluster.kubernetes.as_ref().map(pod_network::network_probe);
         self.probes(cluster, host).into_iter().chain(dns).chain(network).map(|probe| (None, delegated(probe))).collect()
@@ -131,23 +135,28 @@ impl Monitoring for Addons {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        let passes = |name: &str| format!("quorate_probe_ok{{component=\"{ID}\",name=\"{name}\"}}");
-        let watches = [
+        let probe_ok = |name: &str| format!("quorate_probe_ok{{component=\"{ID}\",name=\"{name}\"}}");
+        let rules = [
             // A new node needs time to start kube-proxy.
             AlertRule {
                 name: "service",
-                expression: format!("{} == 0", passes("service")),
+                expression: format!("{} == 0", probe_ok("service")),
                 hold_s: 300,
                 critical: false,
             },
-            AlertRule { name: "dns", expression: format!("min({}) == 0", passes("dns")), hold_s: 120, critical: false },
+            AlertRule {
+                name: "dns",
+                expression: format!("min({}) == 0", probe_ok("dns")),
+                hold_s: 120,
+                critical: false,
+            },
             AlertRule {
                 name: "network",
-                expression: format!("{} == 0", passes("network")),
+                expression: format!("{} == 0", probe_ok("network")),
                 hold_s: 300,
                 critical: false,
             },
         ];
-        watches.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
+        rules.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }
 }

@@ -18,7 +18,7 @@ use crate::shared::{directory, packages, plain_file, probe, render, running, tri
 pub struct Balancer;
 declare_component!(Balancer, DESCRIPTOR, [Monitoring]);
 
-/// Where every node reaches the API servers that are ready.
+/// The local address at which every node reaches the ready API servers.
 pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), KUBE_BALANCER_PORT);
 /// The Kubernetes etcd's address on a worker, if the cluster file enables it (R51-21).
 pub(super) const WORKERS_ETCD: SocketAddr = SocketAddr::new(BALANCER.ip(), model::ETCD_PORTS[0]);
@@ -45,7 +45,7 @@ impl Component for Balancer {
     }
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
-        let server = |master: &Host| (master.name.to_string(), master.address.to_string());
+        let server = |node: &Host| (node.name.to_string(), node.address.to_string());
         let mut servers: Vec<_> = at.cluster.control_plane_nodes().into_iter().map(server).collect();
         servers.sort();
         let values = context! {

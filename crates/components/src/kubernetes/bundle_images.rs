@@ -21,7 +21,7 @@ pub fn unmirrored_registries<'i>(cluster: &Cluster, images: impl Iterator<Item =
     (!missing.is_empty()).then(|| Note::new("kubernetes-bundle-unmirrored").with("registries", missing.join(", ")))
 }
 
-/// Reverses [`folder`], which replaces the colon before a port.
+/// Reverses [`repository_prefix`], which replaces the colon before a port.
 fn registry_of(directory: &str) -> String {
     match directory.rsplit_once('-') {
         Some((host, port)) if port.parse::<u16>().is_ok() => format!("{host}:{port}"),
@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn registries_that_nodes_do_not_pull_from_the_pair_are_listed() {
+    fn registries_without_a_mirror_on_the_bootstrap_pair_are_listed() {
         let mut cluster = model::parse(include_str!("../../../../examples/offline.yaml")).unwrap();
         let listed = |cluster: &Cluster, images: &[&str]| {
             unmirrored_registries(cluster, images.iter().copied()).map(|note| note.args["registries"].clone())

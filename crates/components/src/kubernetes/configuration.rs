@@ -16,8 +16,8 @@ pub(super) fn port(cluster: &Cluster) -> u16 {
     cluster.endpoint(model::CONTROL).and_then(|endpoint| endpoint.ports.first().copied()).unwrap_or(Kubernetes::PORT)
 }
 
-pub(super) fn server(cluster: &Cluster, master: &Host) -> SocketAddr {
-    SocketAddr::new(master.address, port(cluster))
+pub(super) fn server(cluster: &Cluster, node: &Host) -> SocketAddr {
+    SocketAddr::new(node.address, port(cluster))
 }
 
 fn endpoint_host(cluster: &Cluster) -> Option<String> {
@@ -30,8 +30,8 @@ fn endpoint_host(cluster: &Cluster) -> Option<String> {
 
 /// The API endpoint for clients, as `HOST:PORT`.
 pub fn endpoint(cluster: &Cluster) -> String {
-    let (place, port) = (endpoint_host(cluster).unwrap_or_default(), port(cluster));
-    if place.contains(':') { format!("[{place}]:{port}") } else { format!("{place}:{port}") }
+    let (host, port) = (endpoint_host(cluster).unwrap_or_default(), port(cluster));
+    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
 
 /// A kubeconfig from the CA, the user's certificate and its key, each in Base64.
@@ -53,24 +53,25 @@ pub(super) fn addons_configuration(cluster: &Cluster, kubernetes: &Kubernetes) -
     cluster_configuration(cluster, kubernetes, &[])
 }
 
-/// A YAML string that reaches the program unchanged. The kubelet expands `$(NAME)` in a command, and `$$` to `$`.
+/// A YAML string that the kubelet passes to the container unchanged. The kubelet expands `$(NAME)` in a command, and
+/// `$$` to `$`.
 fn quoted(value: &str) -> String {
     serde_json::Value::from(value.replace('$', "$$")).to_string()
 }
 
-/// The part that is the same on all control plane nodes.
+/// kubeadm's `ClusterConfiguration`, which is the same on all control plane nodes.
 fn cluster_configuration(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod]) -> String {
-    let program = |pod: &Pod| {
+    let component = |pod: &Pod| {
         let flags: Vec<_> = pod.flags.iter().map(|(name, value)| (quoted(name), quoted(value))).collect();
         let volumes: Vec<_> = pod.volumes.iter().map(|volume| serde_json::json!(volume).to_string()).collect();
         (pod.key, flags, volumes)
     };
-    let programs: Vec<_> = pods.iter().map(program).collect();
+    let components: Vec<_> = pods.iter().map(component).collect();
     let etcd = Etcd::under_kubernetes(cluster);
     render(
         include_str!("kubeadm.yaml.j2"),
         context! {
-            api => kubeadm_api_version(kubernetes), cluster => cluster.name.as_str(), version => kubernetes.version(), programs,
+            api => kubeadm_api_version(kubernetes), cluster => cluster.name.as_str(), version => kubernetes.version(), programs => components,
             endpoint => endpoint(cluster), repository => kubernetes.image_repository.as_str(),
             pods => kubernetes.pods.to_string(), services => kubernetes.services.to_string(),
             bridge => kubernetes.plugin == NetworkPlugin::Bridge,

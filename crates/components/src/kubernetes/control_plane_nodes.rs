@@ -94,8 +94,8 @@ impl Component for ControlPlaneNodes {
         let keys = AUTHORITIES.map(|stem| format!("{stem}.key"));
         // Every node has the other two certificates.
         let certificates = [FRONT_PROXY_CA, ETCD_CA].map(|stem| format!("{stem}.crt"));
-        let of_pods = SIGNING.into_iter().chain([FORMER_CAS, KEYRING]).map(str::to_owned);
-        let files = certificates.into_iter().chain(keys).chain(of_pods).map(|name| pki_file(&name));
+        let pod_files = SIGNING.into_iter().chain([FORMER_CAS, KEYRING]).map(str::to_owned);
+        let files = certificates.into_iter().chain(keys).chain(pod_files).map(|name| pki_file(&name));
         ["/etc/kubernetes", PKI].map(|path| directory(path, "root", "root", 0o755)).into_iter().chain(files).collect()
     }
 
@@ -111,10 +111,10 @@ impl Preflight for ControlPlaneNodes {
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        let old =
+        let etcd_too_old =
             skew::offered_etcd_refusal(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
         let shared = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), of_cluster: true };
-        old.into_iter().chain(at.cluster.shares_etcd().then(shared)).collect()
+        etcd_too_old.into_iter().chain(at.cluster.shares_etcd().then(shared)).collect()
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
@@ -127,35 +127,35 @@ impl Membership for ControlPlaneNodes {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let (cluster, mut membership) = (view.cluster, MembershipPlan::default());
         let Some(kubernetes) = &cluster.kubernetes else { return membership };
-        let mut newest = None;
+        let mut last_new = None;
         let timing = failover::timing(view, kubernetes);
         membership.remarks.extend(failover::remark(view, timing));
         membership.remarks.extend(failover::unfenced_in_plan(view, timing));
-        for (host, has) in reachable_nodes(view, cluster.control_plane_nodes()) {
+        for (host, node_facts) in reachable_nodes(view, cluster.control_plane_nodes()) {
             let Some(facts) = view.facts.get(&host.name) else { continue };
             let at = HostFacts { cluster, host, facts };
-            // One at a time, so that a failure of the first one is not repeated on the others.
-            if has.master.is_none()
-                && let Some(before) = newest.replace(host.name.clone())
+            // New nodes start one at a time, so that a failure on the first new node is not repeated on the others.
+            if node_facts.master.is_none()
+                && let Some(before) = last_new.replace(host.name.clone())
             {
                 membership.starts.insert(host.name.clone(), Start::With { flags: vec![], after: vec![before] });
             }
             if let Some(note) = skew::etcd_refusal(at) {
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
-            let master = configuration::master(at, kubernetes, kubelet_certificates::are_verified(view), timing);
-            let (write_key, switches_key) = encryption::write_key(view, has);
-            if !has.whole || switches_key || has.master.as_ref() != Some(&master) {
+            let node = configuration::master(at, kubernetes, kubelet_certificates::are_verified(view), timing);
+            let (write_key, switches_key) = encryption::write_key(view, node_facts);
+            if !node_facts.whole || switches_key || node_facts.master.as_ref() != Some(&node) {
                 // The kubelet runs the static pods, and is itself changed only after them.
                 let kubelet = joining::registration(view, host).into_iter().chain([running(KUBELET)]);
                 let work = if joining::follows_initial_member(view, host) {
-                    work_resource(Work::Join { master })
+                    work_resource(Work::Join { master: node })
                 } else {
-                    work_resource(Work::Master { master, restarts: has.master.is_some(), write_key })
+                    work_resource(Work::Master { master: node, restarts: node_facts.master.is_some(), write_key })
                 };
                 membership
                     .then
-                    .insert(host.name.clone(), kubelet.filter(|_| !has.kubelet_runs).chain([work]).collect());
+                    .insert(host.name.clone(), kubelet.filter(|_| !node_facts.kubelet_runs).chain([work]).collect());
             }
         }
         membership.remarks.extend(encryption::remarks(view));
@@ -172,7 +172,7 @@ impl Membership for ControlPlaneNodes {
             _ => {}
         }
         if kubernetes.shares_etcd
-            && reachable_nodes(view, cluster.control_plane_nodes()).all(|(_, has)| has.master.is_none())
+            && reachable_nodes(view, cluster.control_plane_nodes()).all(|(_, node_facts)| node_facts.master.is_none())
         {
             membership.remarks.push(Note::new("kubernetes-shares"));
         }
@@ -189,10 +189,10 @@ impl Membership for ControlPlaneNodes {
 
 impl Disruption for ControlPlaneNodes {
     fn drains(&self, cluster: &Cluster, hosts: &[HostName]) -> Vec<(HostName, Drain)> {
-        let goes = |host: &&Host| hosts.contains(&host.name);
+        let is_stopping = |host: &&Host| hosts.contains(&host.name);
         // If all workers stop, no pod can move and no disruption budget can be met.
-        let nodes = if cluster.workers().iter().all(goes) { vec![] } else { cluster.nodes() };
-        nodes.into_iter().filter(goes).map(|node| (node.name.clone(), Drain::Pods)).collect()
+        let nodes = if cluster.workers().iter().all(is_stopping) { vec![] } else { cluster.nodes() };
+        nodes.into_iter().filter(is_stopping).map(|node| (node.name.clone(), Drain::Pods)).collect()
     }
 }
 
@@ -231,8 +231,8 @@ impl Monitoring for ControlPlaneNodes {
         // A stopped etcd member fails the check at once, unlike one that is in an election.
         let member = ProbeKind::Listens { address: LOCAL_ETCD_MEMBER };
         let expiry = probe(ID, "certificate", ProbeKind::Expiry { certificate: format!("{PKI}/apiserver.crt").into() });
-        let verdict = [probe(ID, "api", serves), probe(ID, "etcd", member)].map(|probe| (Some(ID), probe));
-        verdict
+        let health_checks = [probe(ID, "api", serves), probe(ID, "etcd", member)].map(|probe| (Some(ID), probe));
+        health_checks
             .into_iter()
             .chain(health_probes().into_iter().chain([expiry, quota_probe()]).map(|probe| (None, probe)))
             .collect()
@@ -258,12 +258,12 @@ impl Monitoring for ControlPlaneNodes {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        let watch = |name, expression, hold_s| AlertRule { name, expression, hold_s, critical: false };
-        let watches = [
-            watch("certificate", format!("{SECONDS_LEFT} < {}", 60 * 86_400), 3600),
-            watch("quota", format!("{SIZE} * 100 >= {QUOTA} * {ETCD_QUOTA_WARNING_PERCENT}"), 60),
+        let warning = |name, expression, hold_s| AlertRule { name, expression, hold_s, critical: false };
+        let rules = [
+            warning("certificate", format!("{SECONDS_LEFT} < {}", 60 * 86_400), 3600),
+            warning("quota", format!("{SIZE} * 100 >= {QUOTA} * {ETCD_QUOTA_WARNING_PERCENT}"), 60),
         ];
-        watches.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
+        rules.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }
 
     fn remarks(&self, cluster: &Cluster, _reports: &Reports) -> Vec<Note> {

@@ -17,7 +17,7 @@ const WEIGHTS: [(&str, u16); 9] = [
     (units::ETCD, 2000),
     (units::KUBE_ETCD, 2000),
     (units::KEEPALIVED, 2000),
-    // After a host is lost, the busiest moment is the one in which the rescheduled pods pull their images.
+    // After a host is lost, the load peaks when the rescheduled pods pull their images.
     (units::BOOTSTRAP, 1000),
     (REGISTRY_UNIT, 1000),
     // Lower, because queries can use any amount of CPU time.
@@ -28,12 +28,15 @@ const WEIGHTS: [(&str, u16); 9] = [
 ];
 
 pub(super) fn resources() -> Vec<Resource> {
-    let of_unit = |(unit, weight): (&str, u16)| {
+    let unit_resources = |(unit, weight): (&str, u16)| {
         let section = if unit.ends_with(".slice") { "Slice" } else { "Service" };
         let content = format!("{MANAGED_HEADER}\n[{section}]\nCPUWeight={weight}\n");
         // Not in `/etc`: the drop-in directories there belong to the units' own components.
-        let folder = format!("{LOCAL_UNITS}/{unit}.d");
-        [directory(&folder, "root", "root", 0o755), plain_file(&format!("{folder}/{DROP_IN}"), content, vec![])]
+        let drop_in_dir = format!("{LOCAL_UNITS}/{unit}.d");
+        [
+            directory(&drop_in_dir, "root", "root", 0o755),
+            plain_file(&format!("{drop_in_dir}/{DROP_IN}"), content, vec![]),
+        ]
     };
-    WEIGHTS.into_iter().flat_map(of_unit).collect()
+    WEIGHTS.into_iter().flat_map(unit_resources).collect()
 }

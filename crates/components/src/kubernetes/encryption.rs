@@ -15,7 +15,8 @@ use super::nodes::reachable_nodes;
 use crate::component::ClusterFacts;
 use crate::component::authorities::SuppliedSecrets;
 
-/// A cluster secret that exists during a rotation. A second key proves none, because a restore imports keys too.
+/// A cluster secret that exists during a rotation. A second key does not imply a rotation, because a restore imports
+/// keys too.
 const ROTATING: &str = "encryption.rotating";
 
 pub fn keyring(secrets: &ClusterSecrets) -> Keyring {
@@ -27,11 +28,11 @@ fn store(secrets: &mut ClusterSecrets, keyring: &Keyring) {
 }
 
 /// Generates the first key, and adds those that a restored snapshot needs.
-pub(super) fn complete(secrets: &mut ClusterSecrets, given: &SuppliedSecrets) {
+pub(super) fn complete(secrets: &mut ClusterSecrets, supplied: &SuppliedSecrets) {
     if keyring(secrets).current().is_none() {
         add_key(secrets);
     }
-    if let Some(restored) = given.get(&secret(KEYRING)) {
+    if let Some(restored) = supplied.get(&secret(KEYRING)) {
         store(secrets, &keyring(secrets).merge(Keyring::parse(restored.expose())));
     }
 }
@@ -54,7 +55,7 @@ pub(super) fn incomplete_rotation(cluster: &Cluster, secrets: &ClusterSecrets) -
 pub fn is_rotating(view: ClusterFacts<'_>, secrets: &ClusterSecrets) -> bool {
     let names = keyring(secrets).names();
     incomplete_rotation(view.cluster, secrets).is_some()
-        || deployed(view).any(|has| !has.encryption.reads.is_subset(&names))
+        || deployed(view).any(|facts| !facts.encryption.reads.is_subset(&names))
 }
 
 /// Ends a rotation. `in_use` is the result of [`settled_key`], which proves that no Secret needs another key.
@@ -70,56 +71,58 @@ pub fn retire_keys(secrets: &mut ClusterSecrets, in_use: &str) -> Result<(), Not
 
 /// The reachable nodes that have a control plane.
 fn deployed(view: ClusterFacts<'_>) -> impl Iterator<Item = &NodeFacts> {
-    reachable_nodes(view, view.cluster.control_plane_nodes()).map(|(_, has)| has).filter(|has| has.master.is_some())
+    reachable_nodes(view, view.cluster.control_plane_nodes())
+        .map(|(_, facts)| facts)
+        .filter(|facts| facts.master.is_some())
 }
 
 /// The current key, if every API server can decrypt with it. An unreachable node may return with an older configuration.
 fn readable_key(view: ClusterFacts<'_>) -> Option<&str> {
     let key = deployed(view).next()?.encryption.current.as_deref()?;
     let has_loaded =
-        |has: &NodeFacts| has.encryption.current.as_deref() == Some(key) && has.encryption.reads.contains(key);
+        |facts: &NodeFacts| facts.encryption.current.as_deref() == Some(key) && facts.encryption.reads.contains(key);
     (view.absent(&view.cluster.control_plane_nodes()).is_empty() && deployed(view).all(has_loaded)).then_some(key)
 }
 
 /// The current key, if every API server also encrypts with it.
 fn written_key(view: ClusterFacts<'_>) -> Option<&str> {
-    readable_key(view).filter(|key| deployed(view).all(|has| has.encryption.writes.as_deref() == Some(*key)))
+    readable_key(view).filter(|key| deployed(view).all(|facts| facts.encryption.writes.as_deref() == Some(*key)))
 }
 
 /// The current key, if all Secrets have been rewritten with it.
 pub fn settled_key(view: ClusterFacts<'_>) -> Option<&str> {
-    let api = deployed(view).find_map(|has| has.cluster.as_ref())?;
+    let api = deployed(view).find_map(|facts| facts.cluster.as_ref())?;
     written_key(view).filter(|key| api.encrypted_with.as_deref() == Some(*key))
 }
 
-/// The write key for a node in this pass, and whether the node has another one now.
+/// The write key for a node in this pass, and whether it differs from the node's current write key.
 pub(super) fn write_key(view: ClusterFacts<'_>, node: &NodeFacts) -> (WriteKey, bool) {
     // A key that one API server already writes with is known to all. A joining node adopts it.
-    let Some(model) = deployed(view).next().map(|other| if node.master.is_some() { node } else { other }) else {
+    let Some(reference) = deployed(view).next().map(|other| if node.master.is_some() { node } else { other }) else {
         return (WriteKey::Current, true);
     };
-    let key = readable_key(view).or(model.encryption.writes.as_deref());
+    let key = readable_key(view).or(reference.encryption.writes.as_deref());
     (key.map_or(WriteKey::Plaintext, |key| WriteKey::Named(key.to_owned())), key != node.encryption.writes.as_deref())
 }
 
-/// The unreachable hosts that hold up the next phase. Every etcd member must be defragmented.
+/// The unreachable hosts that block the next phase. Every etcd member must be defragmented.
 fn unreachable(view: ClusterFacts<'_>) -> Vec<&Host> {
     let cluster = view.cluster;
     view.absent(&if cluster.shares_etcd() { cluster.etcd_members() } else { cluster.control_plane_nodes() })
 }
 
 pub(super) fn rewrite(view: ClusterFacts<'_>) -> Option<Work> {
-    let api = deployed(view).find_map(|has| has.cluster.as_ref()).filter(|_| unreachable(view).is_empty())?;
+    let api = deployed(view).find_map(|facts| facts.cluster.as_ref()).filter(|_| unreachable(view).is_empty())?;
     let key = written_key(view).filter(|key| api.encrypted_with.as_deref() != Some(*key))?;
     Some(Work::EncryptSecrets { key: key.to_owned() })
 }
 
 /// Announces the passes that follow the plan's own steps.
 pub(super) fn remarks(view: ClusterFacts<'_>) -> Vec<Note> {
-    let migrates = deployed(view).filter_map(|has| has.master.as_ref()).any(|master| !master.kubeadm.contains(FLAG));
-    let is_pending = |has: &NodeFacts| {
-        let current = &has.encryption.current;
-        has.encryption.writes != *current || has.cluster.as_ref().is_some_and(|api| api.encrypted_with != *current)
+    let migrates = deployed(view).filter_map(|facts| facts.master.as_ref()).any(|node| !node.kubeadm.contains(FLAG));
+    let is_pending = |facts: &NodeFacts| {
+        let current = &facts.encryption.current;
+        facts.encryption.writes != *current || facts.cluster.as_ref().is_some_and(|api| api.encrypted_with != *current)
     };
     let pending = deployed(view).any(is_pending);
     let absent: Vec<_> = unreachable(view).iter().map(|host| host.name.as_str()).collect();

@@ -16,7 +16,7 @@ pub(super) const NODE_LEASE_S: u64 = 20;
 const MIN_GRACE_S: u64 = 22;
 /// Kubernetes' default since 1.32.
 const MAX_GRACE_S: u64 = 50;
-/// For a leader election, the start of the controllers, two node checks, and the start of the replacement pod.
+/// The time for a leader election, the start of the controllers, two node checks, and the start of the replacement pod.
 const OVERHEAD_S: u64 = 33;
 
 /// The timing that the control plane must have. Each control plane node records whether the cluster was created with fast
@@ -39,7 +39,7 @@ pub(super) fn remark(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<N
     changes.then(|| Note::new("plan-kubernetes-failover").with("seconds", seconds))
 }
 
-/// Names the volumes to which a faster failover could add a second writer.
+/// Lists the volumes to which a faster failover could add a second writer.
 pub(super) fn unfenced_in_plan(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
     let api =
         reachable_nodes(view, view.cluster.control_plane_nodes()).find_map(|(_, facts)| facts.cluster.as_ref())?;
@@ -72,7 +72,7 @@ pub(super) fn api_server_flags(timing: FailoverTiming) -> Vec<(&'static str, Str
     let Some(seconds) = timing.seconds else { return vec![] };
     vec![
         ("default-unreachable-toleration-seconds", seconds.saturating_sub(OVERHEAD_S + grace_s(seconds)).to_string()),
-        // Such a node is not lost. A restart of the kubelet or of containerd can report it for some seconds.
+        // A NotReady node is not lost: a restart of the kubelet or of containerd can cause that state for some seconds.
         ("default-not-ready-toleration-seconds", seconds.to_string()),
     ]
 }
@@ -116,25 +116,27 @@ mod tests {
             let facts: BTreeMap<_, _> = cluster.hosts.iter().map(|host| host.name.clone()).zip(facts).collect();
             let view = ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None };
             let plan = crate::by_id("kubernetes").unwrap().membership().plan(view);
-            let masters = plan.then.into_values().flatten().filter_map(|resource| match resource {
-                Resource::Kubernetes(Work::Master { master, .. } | Work::Join { master }) => Some(master),
+            let configs = plan.then.into_values().flatten().filter_map(|resource| match resource {
+                Resource::Kubernetes(Work::Master { master: config, .. } | Work::Join { master: config }) => {
+                    Some(config)
+                }
                 _ => None,
             });
-            (masters.collect::<Vec<_>>(), plan.remarks.iter().any(|note| note.code == "plan-kubernetes-failover"))
+            (configs.collect::<Vec<_>>(), plan.remarks.iter().any(|note| note.code == "plan-kubernetes-failover"))
         };
         let template = plan(Default::default()).0.remove(0);
-        let (masters, announced) = plan(deployed.map(|timing| NodeFacts {
+        let (configs, announced) = plan(deployed.map(|timing| NodeFacts {
             master: timing.map(|failover| wire::kubernetes::ControlPlaneNode { failover, ..template.clone() }),
             ..NodeFacts::default()
         }));
-        for master in &masters {
-            assert_eq!(master.kubeadm.contains("node-monitor-grace-period"), master.failover.seconds.is_some());
+        for config in &configs {
+            assert_eq!(config.kubeadm.contains("node-monitor-grace-period"), config.failover.seconds.is_some());
         }
-        (masters.iter().map(|master| master.failover).collect(), announced)
+        (configs.iter().map(|config| config.failover).collect(), announced)
     }
 
     #[test]
-    fn only_new_clusters_and_the_key_change_the_timing() {
+    fn failover_timing_changes_only_for_new_clusters_or_by_setting() {
         let tuned = FailoverTiming { seconds: Some(90), ..LEGACY };
         for (case, key, deployed, expected, announced) in [
             ("new", None, [None; 3], FAST, false),
@@ -150,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn every_allowed_value_leaves_time_for_heartbeats_and_eviction() {
+    fn every_allowed_failover_time_covers_heartbeats_and_eviction() {
         for seconds in Kubernetes::FAILOVER_S..=900 {
             let flags = api_server_flags(FailoverTiming { seconds: Some(seconds), ..FAST });
             let toleration: u64 = flags[0].1.parse().unwrap();

@@ -21,7 +21,7 @@ declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 const FOLDER: &str = "/etc/quorate/kube-etcd-proxy";
 const PACKAGED_UNIT: &str = instance::UNITS[0];
 
-/// On such a host, the packaged unit runs the cluster's etcd on other ports.
+/// On an etcd member, the packaged unit runs the cluster's etcd on other ports.
 fn is_member(cluster: &Cluster, host: &Host) -> bool {
     contains_host(&cluster.etcd_members(), &host.name)
 }
@@ -67,10 +67,10 @@ impl Component for GrpcProxy {
             plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, restart()),
         ]);
         if !is_member(at.cluster, at.host) {
-            let additions = format!("/etc/systemd/system/{PACKAGED_UNIT}.d");
-            let off = render(include_str!("packaged-etcd.conf.j2"), context! { folder => FOLDER });
-            resources.push(directory(&additions, "root", "root", 0o755));
-            resources.push(plain_file(&format!("{additions}/quorate-off.conf"), off, vec![]));
+            let drop_in_dir = format!("/etc/systemd/system/{PACKAGED_UNIT}.d");
+            let disabling_drop_in = render(include_str!("packaged-etcd.conf.j2"), context! { folder => FOLDER });
+            resources.push(directory(&drop_in_dir, "root", "root", 0o755));
+            resources.push(plain_file(&format!("{drop_in_dir}/quorate-off.conf"), disabling_drop_in, vec![]));
         }
         resources.push(running(UNIT));
         resources
@@ -84,8 +84,9 @@ impl Component for GrpcProxy {
 impl Preflight for GrpcProxy {
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         // Leftovers are removed last, so HAProxy would find the port in use.
-        let (was, wanted) = before.kubernetes.as_ref().zip(after.kubernetes.as_ref())?;
-        (was.grpc_proxy && wanted.etcd_proxy && !wanted.grpc_proxy).then(|| Note::new("kubernetes-proxy-goes-first"))
+        let (current, wanted) = before.kubernetes.as_ref().zip(after.kubernetes.as_ref())?;
+        (current.grpc_proxy && wanted.etcd_proxy && !wanted.grpc_proxy)
+            .then(|| Note::new("kubernetes-proxy-goes-first"))
     }
 }
 

@@ -6,7 +6,7 @@ use wire::query::{self, Query};
 use crate::component::HostFacts;
 use crate::shared::{kernel_settings, plain_file};
 
-/// It sorts after `99-sysctl.conf`, the link through which systemd reads `/etc/sysctl.conf`.
+/// The name sorts after `99-sysctl.conf`, the link through which systemd reads `/etc/sysctl.conf`.
 const SYSCTL: &str = "/etc/sysctl.d/99-zz-quorate-kubernetes.conf";
 /// The node daemon reloads NetworkManager when this file changes.
 pub const NETWORK_MANAGER_CONFIG: &str = "/etc/NetworkManager/conf.d/quorate-kubernetes.conf";
@@ -18,8 +18,8 @@ pub(super) fn routes() -> Query<Option<String>> {
     query::file("/proc/net/route")
 }
 
-/// The MTU for pods, if the path to other nodes or to the default gateway needs a smaller one than the default.
-/// Jumbo frames are not passed on, because other networks rarely carry them.
+/// The MTU for pods, if the path to other nodes or to the default gateway needs a smaller one than the default. Pods do
+/// not get jumbo frames, because other networks rarely carry them.
 pub(super) fn pod_mtu(at: HostFacts<'_>) -> Option<u32> {
     let outbound = at.fact(&routes()).and_then(|table| default_interface(table.as_ref()?));
     let mtus = at.interface().into_iter().chain(outbound).filter_map(|name| at.facts.mtus.get(name).copied());

@@ -49,7 +49,6 @@ fn settings(digest: &str) -> String {
     format!("{}\nExecStart=\nExecStart={}/usr/libexec/containerd/containerd\n", path(), directory(digest).display())
 }
 
-/// Where the standard CNI plugins are.
 pub(super) fn plugins() -> String {
     format!("{CURRENT}/usr/libexec/cni")
 }

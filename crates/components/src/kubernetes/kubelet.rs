@@ -152,25 +152,27 @@ impl Membership for Kubelet {
         let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
         let workers = view.cluster.workers();
         membership.remarks.extend(kubelet_certificates::remarks(view));
-        for (host, has) in reachable_nodes(view, view.cluster.nodes()) {
+        for (host, facts) in reachable_nodes(view, view.cluster.nodes()) {
             // On a control plane node, the control plane's step starts the kubelet.
-            if !has.kubelet_runs
+            if !facts.kubelet_runs
                 && !roles(view.cluster, host).master
                 && let Some(registration) = joining::registration(view, host)
             {
                 membership.starts.insert(host.name.clone(), Start::With { flags: vec![registration], after: vec![] });
             }
-            let Some(runs) = has.kubelet.as_ref().filter(|runs| has.switching || **runs != kubernetes.version()) else {
+            let Some(running_version) =
+                facts.kubelet.as_ref().filter(|it| facts.switching || **it != kubernetes.version())
+            else {
                 continue;
             };
             // Pods survive a patch upgrade, and those of the only worker cannot move.
-            let drain =
-                minor(runs) != Some(kubernetes.minor) && (workers.len() > 1 || !contains_host(&workers, &host.name));
+            let drain = minor(running_version) != Some(kubernetes.minor)
+                && (workers.len() > 1 || !contains_host(&workers, &host.name));
             membership
                 .then
                 .insert(host.name.clone(), vec![work_resource(Work::Kubelet { version: kubernetes.version(), drain })]);
             // Finish a node that was left drained before draining another.
-            if has.switching {
+            if facts.switching {
                 membership.first.push((host.name.clone(), KUBELET.to_owned()));
             }
         }
@@ -179,8 +181,8 @@ impl Membership for Kubelet {
 }
 
 impl Disruption for Kubelet {
-    fn also_disrupts(&self, cluster: &Cluster, host: &HostName, act: &Resource) -> Option<&'static str> {
-        let switches = matches!(act, Resource::Kubernetes(Work::Kubelet { .. }));
+    fn also_disrupts(&self, cluster: &Cluster, host: &HostName, change: &Resource) -> Option<&'static str> {
+        let switches = matches!(change, Resource::Kubernetes(Work::Kubelet { .. }));
         (switches && contains_host(&cluster.control_plane_nodes(), host)).then_some(ids::KUBERNETES)
     }
 }
@@ -215,15 +217,16 @@ impl Monitoring for Kubelet {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // Without these, a node starts no pod, including the control plane's.
-        let counts_for = if self.has_member_alerts(cluster, host) { ID } else { ids::KUBERNETES };
-        let below = runtime::Runtime.probes(cluster, host).into_iter().chain(balancer::Balancer.probes(cluster, host));
-        let named = |probe: Probe| Probe {
-            component: counts_for.to_owned(),
+        // Without containerd and the balancer, a node starts no pod, including the control plane's.
+        let component = if self.has_member_alerts(cluster, host) { ID } else { ids::KUBERNETES };
+        let dependencies =
+            runtime::Runtime.probes(cluster, host).into_iter().chain(balancer::Balancer.probes(cluster, host));
+        let relabel = |probe: Probe| Probe {
+            component: component.to_owned(),
             name: format!("{}-{}", probe.component, probe.name),
             ..probe
         };
-        below.chain([health_probe()]).map(|probe| (None, named(probe))).collect()
+        dependencies.chain([health_probe()]).map(|probe| (None, relabel(probe))).collect()
     }
 
     fn has_member_alerts(&self, cluster: &Cluster, host: &Host) -> bool {

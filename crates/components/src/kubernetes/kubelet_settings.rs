@@ -27,13 +27,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_setting_replaces_the_default_and_stays_on_its_line() {
+    fn a_kubelet_setting_overrides_the_default_and_cannot_inject_yaml() {
         let settings = [("a".to_owned(), json!("x\nport: 1")), ("c".to_owned(), json!({ "d": 1 }))].into();
         assert_eq!(merge("a: 1\nb:\n  a: 2\n", &settings), "b:\n  a: 2\na: \"x\\nport: 1\"\nc: {\"d\":1}\n");
     }
 
     #[test]
-    fn settings_and_version_change_in_separate_runs() {
+    fn changing_kubelet_settings_and_version_together_is_refused() {
         let cluster = |keys: &str| {
             let kind = format!("  platform: {{ kind: kubernetes, version: {keys} }}\n");
             let example = include_str!("../../../../examples/kubernetes.yaml");

@@ -29,42 +29,47 @@ pub(super) fn desired_labels(cluster: &Cluster, host: &Host) -> NodeLabels {
 
 /// The value of the kubelet's `--register-with-taints`.
 pub(super) fn registration_taints(cluster: &Cluster, host: &Host) -> String {
-    let of_role = (!roles(cluster, host).worker).then(|| "node-role.kubernetes.io/control-plane:NoSchedule".to_owned());
-    of_role
+    let role_taint =
+        (!roles(cluster, host).worker).then(|| "node-role.kubernetes.io/control-plane:NoSchedule".to_owned());
+    role_taint
         .into_iter()
         .chain(desired_labels(cluster, host).taints.iter().map(Taint::to_string))
         .collect::<Vec<_>>()
         .join(",")
 }
 
-fn entries(of: &NodeLabels) -> BTreeSet<String> {
-    let labels = of.labels.iter().map(|(key, value)| format!("{key}={value}"));
-    labels.chain(of.taints.iter().map(Taint::to_string)).collect()
+fn entries(node: &NodeLabels) -> BTreeSet<String> {
+    let labels = node.labels.iter().map(|(key, value)| format!("{key}={value}"));
+    labels.chain(node.taints.iter().map(Taint::to_string)).collect()
 }
 
 /// Lists the labels and taints that a node gains (`+`) and loses (`-`).
-fn changes(node: &str, has: &ObservedLabels, wanted: &NodeLabels) -> Option<Note> {
-    let (recorded, present, wanted) = (entries(&has.recorded), entries(&has.present), entries(wanted));
+fn changes(node: &str, observed_labels: &ObservedLabels, wanted: &NodeLabels) -> Option<Note> {
+    let (recorded, present, wanted) =
+        (entries(&observed_labels.recorded), entries(&observed_labels.present), entries(wanted));
     let removed = recorded.difference(&wanted).map(|entry| format!("-{entry}"));
     let all: Vec<_> = removed.chain(wanted.difference(&present).map(|entry| format!("+{entry}"))).collect();
     (!all.is_empty()).then(|| Note::new("plan-kubernetes-labels").with("host", node).with("changes", all.join(", ")))
 }
 
-/// The work for nodes that differ from the cluster file, with remarks on what changes on registered nodes and on each taint
-/// that evicts pods. `api` is `None` if no API server answered.
+/// The work for nodes that differ from the cluster file, with remarks on changes to registered nodes and on taints that
+/// evict pods. `api` is `None` if no API server answered.
 pub(super) fn plan(view: ClusterFacts<'_>, api: Option<&ApiFacts>) -> (Vec<Work>, Vec<Note>) {
     let (mut work, mut remarks, unlabelled) = (Vec::new(), Vec::new(), ObservedLabels::default());
     for host in view.cluster.nodes() {
         let (node, wanted) = (host.name.to_string(), desired_labels(view.cluster, host));
         let registered = api.and_then(|api| api.labels.get(&node));
         let facts = view.fact(&host.name, &wire::query::kubernetes());
-        let has = registered.unwrap_or(&unlabelled);
-        if (registered.is_none() && facts.is_none()) || (has.recorded == wanted && has.present == wanted) {
+        let observed_labels = registered.unwrap_or(&unlabelled);
+        if (registered.is_none() && facts.is_none())
+            || (observed_labels.recorded == wanted && observed_labels.present == wanted)
+        {
             continue;
         }
-        remarks.extend(registered.and_then(|has| changes(&node, has, &wanted)));
+        remarks.extend(registered.and_then(|observed_labels| changes(&node, observed_labels, &wanted)));
         if registered.is_some() || facts.is_some_and(|facts| facts.kubelet_runs) {
-            let evicting = wanted.taints.difference(&has.present.taints).filter(|taint| taint.effect == "NoExecute");
+            let evicting =
+                wanted.taints.difference(&observed_labels.present.taints).filter(|taint| taint.effect == "NoExecute");
             let remark = |taint| Note::new("plan-kubernetes-taint-evicts").with("host", &node).with("taint", taint);
             remarks.extend(evicting.map(remark));
         }
@@ -95,16 +100,16 @@ mod tests {
     }
 
     #[test]
-    fn the_plan_lists_what_is_added_and_removed() {
+    fn the_plan_lists_added_and_removed_labels_and_taints() {
         let [before, after] = ["labels: { a: x, b: x }", "labels: { b: x }, taints: ['c=d:NoSchedule']"]
             .map(cluster)
             .map(|cluster| desired_labels(&cluster, &cluster.hosts[3]));
-        let has = ObservedLabels { recorded: before.clone(), present: before };
-        assert_eq!(changes("node4", &has, &after).unwrap().args["changes"], "-a=x, +c=d:NoSchedule");
+        let observed_labels = ObservedLabels { recorded: before.clone(), present: before };
+        assert_eq!(changes("node4", &observed_labels, &after).unwrap().args["changes"], "-a=x, +c=d:NoSchedule");
     }
 
     #[test]
-    fn changes_and_drift_are_planned_and_evictions_announced() {
+    fn taint_changes_and_drift_are_planned_with_an_eviction_warning() {
         let (tainted, plain) = (cluster("taints: ['a=b:NoExecute']"), cluster("taints: []"));
         let (applied, none) = (desired_labels(&tainted, &tainted.hosts[3]), NodeLabels::default());
         for (cluster, recorded, present, expected) in [

@@ -1,4 +1,4 @@
-//! The operator's manifests. A plan names only their paths, because they may contain Secrets.
+//! The operator's manifests. A plan shows only their paths, because they may contain Secrets.
 
 use model::{Cluster, Kubernetes, Manifest, ManifestObject};
 use secret::Secret;
@@ -9,14 +9,14 @@ fn name(manifest: &Manifest) -> String {
     manifest.path.display().to_string()
 }
 
-/// The work for manifests that have changed or left the cluster file, and a remark on the latter.
+/// The work for manifests that were changed or removed from the cluster file, and a remark on the removed ones.
 pub(super) fn plan(kubernetes: &Kubernetes, api: Option<&ApiFacts>) -> (Option<Work>, Option<Note>) {
     let applied = api.map(|api| api.manifests.clone()).unwrap_or_default();
     let has_changed =
         |it: &&Manifest| it.contents.as_ref().is_some_and(|now| applied.get(&name(it)) != Some(&now.digest));
     let apply: Vec<_> = kubernetes.manifests.iter().filter(has_changed).map(name).collect();
-    let has_left = |path: &&String| kubernetes.manifests.iter().all(|manifest| name(manifest) != **path);
-    let forget: Vec<_> = applied.keys().filter(has_left).cloned().collect();
+    let was_removed = |path: &&String| kubernetes.manifests.iter().all(|manifest| name(manifest) != **path);
+    let forget: Vec<_> = applied.keys().filter(was_removed).cloned().collect();
     let remark =
         (!forget.is_empty()).then(|| Note::new("plan-kubernetes-manifests-stay").with("paths", forget.join(", ")));
     ((!apply.is_empty() || !forget.is_empty()).then_some(Work::Manifests { apply, forget, update: None }), remark)
@@ -50,7 +50,7 @@ fn batches(mut objects: Vec<&ManifestObject>) -> Vec<ManifestBatch> {
     objects.chunk_by(together).filter_map(batch).collect()
 }
 
-/// Adds the objects to a resource that applies manifests, on its way to a host.
+/// Adds the objects to a resource that applies manifests before it is sent to a host.
 pub fn attach(mut resource: Resource, cluster: &Cluster) -> Resource {
     if let Resource::Kubernetes(Work::Manifests { apply, update, .. }) = &mut resource {
         let manifests = cluster.kubernetes.iter().flat_map(|kubernetes| &kubernetes.manifests);
@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn definitions_come_first_and_secrets_apart() {
+    fn namespaces_and_crds_come_first_and_secrets_are_batched_separately() {
         let objects = objects(&["Widget", "Secret", "CustomResourceDefinition", "Service", "Namespace"]);
         let batches = batches(objects.iter().collect());
         let kinds = |batch: &ManifestBatch| batch.text.replace("---\napiVersion: v1\nkind:", "").replace('\n', "");

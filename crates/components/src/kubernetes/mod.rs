@@ -42,7 +42,6 @@ pub use control_plane_nodes::HEALTH_PORTS;
 pub use host_network::NETWORK_MANAGER_CONFIG;
 pub use kubelet::{HEALTH_ADDRESS as KUBELET_HEALTH, PORT as KUBELET_PORT};
 
-/// All of its components.
 pub const COMPONENTS: [&str; 8] = [
     ids::CONTAINERD,
     ids::KUBE_BALANCER,

@@ -30,7 +30,7 @@ pub(super) fn work_resource(work: Work) -> Resource {
     Resource::Kubernetes(work)
 }
 
-/// The agent's view of a probe that the node daemon runs for it.
+/// Wraps a probe so that the node daemon runs it, and the agent reads the result from a file.
 pub(super) fn delegated(probe: Probe) -> Probe {
     let path = format!("/run/quorate-{}-{}.json", probe.component, probe.name).into();
     Probe { kind: ProbeKind::Delegated { path, kind: Box::new(probe.kind) }, ..probe }

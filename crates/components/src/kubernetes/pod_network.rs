@@ -22,15 +22,15 @@ pub(super) fn firewall_rules(cluster: &Cluster) -> Vec<FirewallRule> {
     // Another plugin may add its own rules or bypass netfilter, and the cluster file does not say which ports it uses.
     let other_plugin = kubernetes.plugin != NetworkPlugin::Bridge;
     let from_nodes = |what| FirewallRule { what, from: nodes.clone(), optional: other_plugin };
-    let mut openings = vec![
+    let mut rules = vec![
         from_nodes(Traffic::Pods(kubernetes.pods.to_string())),
         FirewallRule { what: Traffic::PodsToHost(kubernetes.pods.to_string()), from: BTreeSet::new(), optional: true },
     ];
     if other_plugin {
         let tunnels = [Traffic::Tcp(PLUGIN_TCP_PORTS.into()), Traffic::Udp(PLUGIN_UDP_PORTS.into()), Traffic::IpInIp];
-        openings.extend(tunnels.map(from_nodes));
+        rules.extend(tunnels.map(from_nodes));
     }
-    openings
+    rules
 }
 
 /// Announces these firewall rules to a cluster of an earlier release, which is recognized by its lack of the probe.
@@ -66,7 +66,7 @@ pub(super) fn survey(cluster: &Cluster) -> Option<Survey> {
     })
 }
 
-/// Names the ready nodes that could not take part.
+/// Lists the ready nodes that have no probe pod.
 pub(super) fn unchecked_nodes_note(reports: &SurveyReports) -> Option<Note> {
     let without_pod = reports.iter().filter(|(_, report)| report.readings.contains_key(NO_PROBE_POD));
     let nodes: Vec<_> = without_pod.map(|(host, _)| host.to_string()).collect();
@@ -80,7 +80,8 @@ struct Attempt<'r> {
     succeeded: bool,
 }
 
-/// A node is isolated if all attempts from it, or all attempts to it, have failed. Other nodes are not blamed for those.
+/// A node is isolated if all attempts from it, or all attempts to it, have failed. Those failures are not attributed to
+/// other nodes.
 fn evaluate(reports: &SurveyReports) -> SurveyResult {
     let checked: BTreeMap<&str, _> = reports
         .iter()
@@ -156,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn each_cause_is_reported_once() {
+    fn each_pod_network_fault_is_attributed_to_its_cause_once() {
         for (case, reporting, failed, dns, faults, suspects) in [
             ("healthy", "abcd", "", &[][..], "", ""),
             ("both directions", "abcd", "ad bd cd da db dc", &[('d', "a b")], "d isolated", "d"),
@@ -174,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ready_node_without_a_probe_pod_is_named_but_not_counted() {
+    fn a_ready_node_without_a_probe_pod_is_reported_as_unchecked() {
         let report = |(node, reading): (&str, &str)| {
             let (component, name) = (KUBE_ADDONS.to_owned(), "network".to_owned());
             let readings = BTreeMap::from([(reading.to_owned(), String::new())]);
@@ -193,8 +194,7 @@ mod tests {
         let described = |cluster: &Cluster| {
             let (optional, required): (Vec<_>, Vec<_>) =
                 firewall_rules(cluster).into_iter().partition(|it| it.optional);
-            [required, optional]
-                .map(|openings| wire::firewall::describe_ports(&openings).replace("10.244.0.0/16", "pods"))
+            [required, optional].map(|rules| wire::firewall::describe_ports(&rules).replace("10.244.0.0/16", "pods"))
         };
         assert_eq!(described(&cluster), ["pods (FORWARD)", "pods (INPUT)"]);
         cluster.kubernetes.as_mut().unwrap().plugin = NetworkPlugin::None;

@@ -35,8 +35,8 @@ pub(super) fn desired(cluster: &Cluster) -> Vec<Resource> {
     };
     let hosts_toml = |name: &String| {
         // containerd 1.6 rejects a file without a host, so the registry is listed as one too.
-        let itself = with_transport().find(|registry| registry.address == *name).map(ImageRegistry::url);
-        let hosts: Vec<_> = kubernetes.mirrors.get(name).cloned().into_iter().chain(itself).map(host).collect();
+        let origin_url = with_transport().find(|registry| registry.address == *name).map(ImageRegistry::url);
+        let hosts: Vec<_> = kubernetes.mirrors.get(name).cloned().into_iter().chain(origin_url).map(host).collect();
         for_containerd(name, render(include_str!("hosts.toml.j2"), context! { hosts, origin => origin(cluster, name) }))
     };
     let names: BTreeSet<_> = kubernetes.mirrors.keys().chain(with_transport().map(|it| &it.address)).collect();
@@ -44,7 +44,8 @@ pub(super) fn desired(cluster: &Cluster) -> Vec<Resource> {
     files.chain(kubernetes.registries.iter().filter_map(certificate)).collect()
 }
 
-/// The kubelet passes these accounts to containerd, whose own setting for them is deprecated. It caches the file.
+/// The registry credentials. The kubelet caches the file and passes them to containerd, whose own setting is
+/// deprecated.
 pub(super) fn accounts(cluster: &Cluster) -> Option<Resource> {
     let mut pieces = Vec::new();
     for (registry, account) in cluster.image_registries().iter().filter_map(|it| Some((it, it.account.as_ref()?))) {

@@ -9,16 +9,17 @@ use super::nodes::{roles, work_resource};
 use super::{configuration, failover, kubelet_certificates};
 use crate::component::{ClusterFacts, Relocation};
 
-/// A Node object's name is immutable, and pods and local volumes are bound to it. So are the ranges of pods and Services.
+/// A Node object's name is immutable, and pods and local volumes are bound to it. The pod and Service CIDRs are
+/// immutable too.
 pub(super) fn refusal(before: &Cluster, after: &Cluster, moves: &[HostMove]) -> Option<Note> {
-    let (was, wanted) = (before.kubernetes.as_ref()?, after.kubernetes.as_ref()?);
+    let (current, wanted) = (before.kubernetes.as_ref()?, after.kubernetes.as_ref()?);
     let is_node = |host: &&HostMove| before.nodes().iter().any(|node| node.name.as_str() == host.former_name);
     if let Some(host) = moves.iter().filter(is_node).find(|host| host.is_renamed()) {
         return Some(Note::new("kubernetes-renamed").with("was", &host.former_name));
     }
-    let ranges = [("podNetwork", was.pods, wanted.pods), ("serviceNetwork", was.services, wanted.services)];
-    let (key, was, _) = ranges.into_iter().find(|(_, was, wanted)| was != wanted)?;
-    Some(Note::new("kubernetes-fixed").with("key", key).with("was", was))
+    let ranges = [("podNetwork", current.pods, wanted.pods), ("serviceNetwork", current.services, wanted.services)];
+    let (key, current, _) = ranges.into_iter().find(|(_, current, wanted)| current != wanted)?;
+    Some(Note::new("kubernetes-fixed").with("key", key).with("was", current))
 }
 
 pub(super) fn plan(view: ClusterFacts<'_>, moves: &[HostMove]) -> Relocation {
@@ -26,11 +27,11 @@ pub(super) fn plan(view: ClusterFacts<'_>, moves: &[HostMove]) -> Relocation {
     let Some(kubernetes) = &view.cluster.kubernetes else { return relocation };
     let (verifies, timing) = (kubelet_certificates::are_verified(view), failover::timing(view, kubernetes));
     let mut nodes = view.moved(&view.cluster.nodes(), moves);
-    nodes.retain(|(at, _)| at.fact(&query::kubernetes()).is_some_and(|has| has.kubelet.is_some()));
+    nodes.retain(|(at, _)| at.fact(&query::kubernetes()).is_some_and(|facts| facts.kubelet.is_some()));
     for (at, _) in &nodes {
-        let master =
+        let config =
             roles(view.cluster, at.host).master.then(|| configuration::master(*at, kubernetes, verifies, timing));
-        let work = Work::Readdress { node: at.host.name.to_string(), master };
+        let work = Work::Readdress { node: at.host.name.to_string(), master: config };
         relocation.before_stop.push((at.host.name.clone(), vec![work_resource(work)]));
     }
     if !nodes.is_empty() {

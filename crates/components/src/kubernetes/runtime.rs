@@ -38,8 +38,8 @@ fn kernel_modules() -> query::Query<Option<Note>> {
 }
 
 fn binaries_url(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
-    let of_pair = || Some(format!("https://{}/files/{FOLDER}", pair::service(cluster)?));
-    kubernetes.programs.clone().or_else(of_pair).unwrap_or_else(|| Kubernetes::PROGRAMS.to_owned())
+    let pair_url = || Some(format!("https://{}/files/{FOLDER}", pair::service(cluster)?));
+    kubernetes.programs.clone().or_else(pair_url).unwrap_or_else(|| Kubernetes::PROGRAMS.to_owned())
 }
 
 fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
@@ -47,8 +47,8 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
     let other = |other: &&Host| other.name != host.name;
     let route =
         |other: &Host| Some((kubernetes.pod_subnet(other.address).filter(|_| bridge)?.to_string(), other.address));
-    let masters = cluster.control_plane_nodes().into_iter().filter(other);
-    let mut other_masters: Vec<_> = masters.map(|master| configuration::server(cluster, master)).collect();
+    let peers = cluster.control_plane_nodes().into_iter().filter(other);
+    let mut other_masters: Vec<_> = peers.map(|peer| configuration::server(cluster, peer)).collect();
     other_masters.sort();
     let kubelets = cluster.nodes().into_iter().filter(|_| roles(cluster, host).master);
     Node {
@@ -65,14 +65,15 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
 
 /// The image repository of the release that runs on a host.
 fn running_image_repository(facts: &Facts) -> Option<&str> {
-    let has = facts.get(&query::kubernetes())?;
-    let runs = has.releases.iter().find(|release| Some(&release.version) == has.kubelet.as_ref());
-    runs.map(|release| release.repository.as_str())
+    let node_facts = facts.get(&query::kubernetes())?;
+    let running_release =
+        node_facts.releases.iter().find(|release| Some(&release.version) == node_facts.kubelet.as_ref());
+    running_release.map(|release| release.repository.as_str())
 }
 
 /// Runs a command unless a path exists.
 fn run_unless_exists(name: &str, path: &str, run: &[&str]) -> Resource {
-    let list = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
+    let list = |args: &[&str]| args.iter().map(|arg| (*arg).to_owned()).collect();
     Resource::Command {
         name: name.to_owned(),
         shows: list(&["test", "-e", path]),
@@ -94,8 +95,9 @@ fn pod_keepalive_s(cluster: &Cluster) -> Option<u32> {
 /// `plugins` is the directory of the standard CNI plugins in these packages.
 fn resources(at: HostFacts<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
-    let of_upstream = kubernetes.upstream.runtime.map(|it| upstream::directory(Project::CniPlugins, it.cni_plugins));
-    let plugins = of_upstream.as_deref().unwrap_or(plugins);
+    let upstream_plugins =
+        kubernetes.upstream.runtime.map(|it| upstream::directory(Project::CniPlugins, it.cni_plugins));
+    let plugins = upstream_plugins.as_deref().unwrap_or(plugins);
     let subnet = kubernetes.pod_subnet(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
     // No pod starts without the pause image, so a new repository is used only after the host has pulled from it.
     let repository = running_image_repository(at.facts).unwrap_or(&kubernetes.image_repository);
@@ -106,7 +108,7 @@ fn resources(at: HostFacts<'_>, packages: &[&str], plugins: &str) -> Vec<Resourc
         environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
     };
     let file = |path: &str, template, touches| plain_file(path, render(template, values.clone()), touches);
-    let folders = [
+    let directories = [
         DROP_IN_DIR,
         "/etc/containerd",
         "/etc/cni",
@@ -119,10 +121,10 @@ fn resources(at: HostFacts<'_>, packages: &[&str], plugins: &str) -> Vec<Resourc
     let packages = packages.iter().copied().filter(|package| !upstream::replaces(at.cluster, package));
     let mut resources: Vec<_> = packages.map(Resource::package).collect();
     resources.extend(upstream::runtime_resources(at.cluster));
-    resources.extend(folders.map(|path| directory(path, "root", "root", 0o755)));
+    resources.extend(directories.map(|path| directory(path, "root", "root", 0o755)));
     resources.extend([
         file("/etc/modules-load.d/quorate-kubernetes.conf", include_str!("modules.conf"), vec![]),
-        // Without it, traffic between pods on one node bypasses the Service rules.
+        // Without this module, traffic between pods on one node bypasses the Service rules.
         run_unless_exists(
             "module/br_netfilter",
             "/proc/sys/net/bridge/bridge-nf-call-iptables",
@@ -242,38 +244,46 @@ impl Preflight for Runtime {
     }
 
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        let was = before.kubernetes.as_ref()?;
+        let current = before.kubernetes.as_ref()?;
         let Some(wanted) = &after.kubernetes else {
             let lacks = |why| Note::new("kubernetes-lacks").with("why", why);
             return Some(after.kubernetes_lacks.as_ref().map_or_else(|| Note::new("kubernetes-stays"), lacks));
         };
         let bridge = |kubernetes: &Kubernetes| kubernetes.plugin == NetworkPlugin::Bridge;
-        let fixed = [
-            ("podNetwork", was.pods.to_string(), wanted.pods != was.pods),
-            ("serviceNetwork", was.services.to_string(), wanted.services != was.services),
-            ("etcd", if was.shares_etcd { "shared" } else { "own" }.to_owned(), wanted.shares_etcd != was.shares_etcd),
-            ("networkPlugin", if bridge(was) { "bridge" } else { "none" }.to_owned(), bridge(wanted) != bridge(was)),
+        let immutable = [
+            ("podNetwork", current.pods.to_string(), wanted.pods != current.pods),
+            ("serviceNetwork", current.services.to_string(), wanted.services != current.services),
+            (
+                "etcd",
+                if current.shares_etcd { "shared" } else { "own" }.to_owned(),
+                wanted.shares_etcd != current.shares_etcd,
+            ),
+            (
+                "networkPlugin",
+                if bridge(current) { "bridge" } else { "none" }.to_owned(),
+                bridge(wanted) != bridge(current),
+            ),
             (
                 "endpoint",
                 configuration::endpoint(before),
                 configuration::endpoint(after) != configuration::endpoint(before),
             ),
         ];
-        if let Some((key, was, _)) = fixed.into_iter().find(|(.., differs)| *differs) {
-            return Some(Note::new("kubernetes-fixed").with("key", key).with("was", was));
+        if let Some((key, current, _)) = immutable.into_iter().find(|(.., differs)| *differs) {
+            return Some(Note::new("kubernetes-fixed").with("key", key).with("was", current));
         }
         if let Some(note) = volumes::move_refusal(before, after) {
             return Some(note);
         }
-        let stays = |was: &Host| {
-            let same = after.hosts.iter().find(|host| host.name == was.name || host.address == was.address);
+        let remains_a_node = |current: &Host| {
+            let same = after.hosts.iter().find(|host| host.name == current.name || host.address == current.address);
             same.is_none_or(|host| nodes::contains_host(&after.nodes(), &host.name))
         };
         before
             .nodes()
             .into_iter()
-            .find(|was| !stays(was))
-            .map(|was| Note::new("kubernetes-node-stays").with("host", &was.name))
+            .find(|current| !remains_a_node(current))
+            .map(|current| Note::new("kubernetes-node-stays").with("host", &current.name))
     }
 }
 
@@ -286,18 +296,22 @@ impl Membership for Runtime {
                 let note = Note::new("kubernetes-foreign").with("path", path);
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
-            if let Some(was) = facts.name.as_ref().filter(|was| **was != host.name.as_str()) {
-                let note = Note::new("kubernetes-renamed").with("was", was);
+            if let Some(former) = facts.name.as_ref().filter(|former| **former != host.name.as_str()) {
+                let note = Note::new("kubernetes-renamed").with("was", former);
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
             let (version, repository) = (kubernetes.version(), kubernetes.image_repository.clone());
             let release = Release { version, repository, master: roles(view.cluster, host).master };
-            let lacks = !facts.releases.contains(&release) || facts.kubelet.is_none();
+            let needs_release = !facts.releases.contains(&release) || facts.kubelet.is_none();
             let version_changes = view.facts.get(&host.name).is_some_and(|facts| {
-                plan_containerd_version(HostFacts { cluster: view.cluster, host, facts }, lacks, &mut membership)
+                plan_containerd_version(
+                    HostFacts { cluster: view.cluster, host, facts },
+                    needs_release,
+                    &mut membership,
+                )
             });
             let recover = (version_changes && facts.cluster.is_some()).then_some(Work::AwaitControlPlane);
-            let fetch = lacks.then(|| Work::Fetch { release, from: binaries_url(view.cluster, kubernetes) });
+            let fetch = needs_release.then(|| Work::Fetch { release, from: binaries_url(view.cluster, kubernetes) });
             let enrol = kubelet_certificates::enrolment(host, facts);
             membership
                 .then
@@ -307,16 +321,16 @@ impl Membership for Runtime {
     }
 }
 
-/// Announces or refuses a change of containerd. An unsupported pair is reported when either of its versions changes.
-/// Returns whether the version of a deployed containerd changes.
+/// Announces or refuses a change of containerd. An unsupported combination with Kubernetes is reported when either
+/// version changes. Returns whether the version of a deployed containerd changes.
 fn plan_containerd_version(at: HostFacts<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) -> bool {
     let Some(kubernetes) = &at.cluster.kubernetes else { return false };
-    let (wanted, has) = (kubernetes.upstream.runtime.map(|it| it.containerd), Installed::containerd(at.facts));
-    let unfit = wanted.and_then(|_| skew::containerd_refusal(at));
-    match unfit.map_or_else(|| upgrade_path::check_containerd_change(wanted, has), Err) {
+    let (wanted, installed) = (kubernetes.upstream.runtime.map(|it| it.containerd), Installed::containerd(at.facts));
+    let incompatible = wanted.and_then(|_| skew::containerd_refusal(at));
+    match incompatible.map_or_else(|| upgrade_path::check_containerd_change(wanted, installed), Err) {
         Ok(change) => {
             let warning =
-                upgrade_path::unsupported_on(kubernetes, has).filter(|_| kubernetes_changes || change.is_some());
+                upgrade_path::unsupported_on(kubernetes, installed).filter(|_| kubernetes_changes || change.is_some());
             let is_deployed = at.facts.owned.contains(&format!("unit:{UNIT}"));
             let change = change.filter(|_| is_deployed);
             let version_changes = change.is_some();
@@ -357,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn pods_get_an_mtu_only_below_1500() {
+    fn the_pod_mtu_is_set_only_if_the_path_mtu_is_below_1500() {
         let cluster = cluster();
         let host = &cluster.hosts[0];
         assert!(Runtime.queries(&cluster, host).contains(&host_network::routes().into()));
@@ -385,7 +399,7 @@ mod tests {
     }
 
     #[test]
-    fn the_pods_of_a_platform_with_a_database_notice_a_lost_server() {
+    fn pods_of_a_platform_with_a_database_get_a_short_tcp_keepalive() {
         let tuning = |preset| {
             let cluster = model::parse(model::preset(preset)).unwrap();
             let text = conflist(HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });

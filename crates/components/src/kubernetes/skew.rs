@@ -21,7 +21,7 @@ pub(super) fn offered_etcd() -> Query<Versions> {
     query::offered(vec![ETCD.to_owned()])
 }
 
-/// Why a control plane node's etcd version is unsupported.
+/// The refusal if a control plane node's etcd is too old.
 pub(super) fn etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
     if let Some(version) = upstream::etcd_version(at.cluster) {
         return etcd_too_old(at, &version.to_string());
@@ -30,11 +30,11 @@ pub(super) fn etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
     etcd_too_old(at, text.lines().next()?.rsplit(' ').next()?)
 }
 
-/// The same check for the version that the node would install.
+/// Like [`etcd_refusal`], for the version that the node would install.
 pub(super) fn offered_etcd_refusal(at: HostFacts<'_>) -> Option<Note> {
-    let offered = at.fact(&offered_etcd()).filter(|_| upstream::etcd_version(at.cluster).is_none())?;
+    let available = at.fact(&offered_etcd()).filter(|_| upstream::etcd_version(at.cluster).is_none())?;
     let decided = etcd_refusal(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
-    etcd_too_old(at, offered.get(ETCD).filter(|_| !decided)?)
+    etcd_too_old(at, available.get(ETCD).filter(|_| !decided)?)
 }
 
 fn numbers(version: &str) -> Vec<u32> {
@@ -64,12 +64,12 @@ fn installed_containerd_version(at: HostFacts<'_>) -> Option<String> {
     Some(text.split(' ').nth(2)?.trim_start_matches('v').to_owned())
 }
 
-/// Why a node's containerd and kubelet would have no CRI version in common.
+/// The refusal if a node's containerd and kubelet would have no CRI version in common.
 pub(super) fn containerd_refusal(at: HostFacts<'_>) -> Option<Note> {
     cri_mismatch(at, &expected_containerd(at)?)
 }
 
-/// A warning if containerd's maintainers do not support the pair.
+/// A warning if containerd's maintainers do not support this version with the cluster's Kubernetes.
 pub(super) fn unsupported_containerd(at: HostFacts<'_>) -> Option<Note> {
     let version = Version::of_package(&expected_containerd(at)?)?;
     upgrade_path::unsupported_containerd(at.cluster.kubernetes.as_ref()?, version)
@@ -88,16 +88,18 @@ fn hosts_containerd(at: HostFacts<'_>) -> Option<String> {
     installed_containerd_version(at).or_else(|| at.fact(&offered_containerd())?.get(CONTAINERD).cloned())
 }
 
-/// Why an image's etcd or containerd cannot be used. A newer containerd on the host may have migrated its database.
+/// The refusal if an image's etcd or containerd cannot be used. A newer containerd on the host may have migrated its
+/// database.
 pub(super) fn image_refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
     let runtime = || {
         if upstream::runtime_versions(at.cluster).is_some() {
             return None;
         }
-        let Some(comes) = image.version(CONTAINERD) else { return cri_mismatch(at, &hosts_containerd(at)?) };
-        let newer = installed_containerd_version(at).filter(|here| numbers(here).get(..2) > numbers(&comes).get(..2));
-        let older = |here| Note::new("kubernetes-containerd-newer").with("has", here).with("comes", &comes);
-        newer.map(older).or_else(|| cri_mismatch(at, &comes))
+        let Some(in_image) = image.version(CONTAINERD) else { return cri_mismatch(at, &hosts_containerd(at)?) };
+        let newer =
+            installed_containerd_version(at).filter(|on_host| numbers(on_host).get(..2) > numbers(&in_image).get(..2));
+        let older = |on_host| Note::new("kubernetes-containerd-newer").with("has", on_host).with("comes", &in_image);
+        newer.map(older).or_else(|| cri_mismatch(at, &in_image))
     };
     image
         .version(ETCD)
@@ -108,8 +110,8 @@ pub(super) fn image_refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
 
 fn cri_mismatch(at: HostFacts<'_>, version: &str) -> Option<Note> {
     let kubernetes = at.cluster.kubernetes.as_ref()?;
-    let [major, its_minor, ..] = numbers(version)[..] else { return None };
-    let needs = match (kubernetes.minor, major, its_minor) {
+    let [major, containerd_minor, ..] = numbers(version)[..] else { return None };
+    let required = match (kubernetes.minor, major, containerd_minor) {
         (..23, 2.., _) => "< 2.0",
         (26.., 1, ..6) => "≥ 1.6",
         _ => return None,
@@ -117,7 +119,7 @@ fn cri_mismatch(at: HostFacts<'_>, version: &str) -> Option<Note> {
     Some(
         Note::new("kubernetes-containerd")
             .with("version", kubernetes.version())
-            .with("needs", needs)
+            .with("needs", required)
             .with("has", version),
     )
 }
@@ -137,9 +139,9 @@ fn etcd_too_old(at: HostFacts<'_>, version: &str) -> Option<Note> {
 
 /// The version that the control plane changes from, if any, or why the change is refused.
 pub(super) fn check_upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Option<String>, Note> {
-    let masters: Vec<_> = reachable_nodes(view, view.cluster.control_plane_nodes()).collect();
+    let control_plane: Vec<_> = reachable_nodes(view, view.cluster.control_plane_nodes()).collect();
     let versions: Vec<&str> =
-        masters.iter().filter_map(|(_, has)| Some(has.master.as_ref()?.version.as_str())).collect();
+        control_plane.iter().filter_map(|(_, facts)| Some(facts.master.as_ref()?.version.as_str())).collect();
     let minors = || versions.iter().filter_map(|version| minor(version));
     let Some((oldest, newest)) = minors().min().zip(minors().max()) else { return Ok(None) };
     let refuse = |why: &str, names: Vec<&str>| {
@@ -165,23 +167,30 @@ pub(super) fn check_upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Resu
         return Ok(from);
     }
     let new: Vec<_> =
-        masters.iter().filter(|(_, has)| has.master.is_none()).map(|(host, _)| host.name.as_str()).collect();
+        control_plane.iter().filter(|(_, facts)| facts.master.is_none()).map(|(host, _)| host.name.as_str()).collect();
     if !new.is_empty() {
         return refuse("new", new);
     }
     // The API also lists unreachable nodes.
-    let known =
-        masters.iter().filter_map(|(_, has)| has.cluster.as_ref()).take(1).flat_map(|cluster| &cluster.kubelets);
-    let behind = if wanted.minor >= 28 { 3 } else { 2 };
-    let fits = |version: &str| minor(version).is_none_or(|its| its <= wanted.minor && its + behind >= wanted.minor);
-    let unfit: Vec<_> =
-        known.filter(|(version, _)| !fits(version)).flat_map(|(_, nodes)| nodes).map(String::as_str).collect();
-    if unfit.is_empty() { Ok(from) } else { refuse("kubelets", unfit) }
+    let known = control_plane
+        .iter()
+        .filter_map(|(_, facts)| facts.cluster.as_ref())
+        .take(1)
+        .flat_map(|cluster| &cluster.kubelets);
+    let max_skew = if wanted.minor >= 28 { 3 } else { 2 };
+    let is_within_skew =
+        |version: &str| minor(version).is_none_or(|other| other <= wanted.minor && other + max_skew >= wanted.minor);
+    let outside_skew: Vec<_> = known
+        .filter(|(version, _)| !is_within_skew(version))
+        .flat_map(|(_, nodes)| nodes)
+        .map(String::as_str)
+        .collect();
+    if outside_skew.is_empty() { Ok(from) } else { refuse("kubelets", outside_skew) }
 }
 
 /// Whether no kubelet has this minor version yet, which means that no run has seen it on all control plane nodes.
 fn all_kubelets_lag(view: ClusterFacts<'_>, wanted: &Kubernetes) -> bool {
-    let masters = reachable_nodes(view, view.cluster.control_plane_nodes()).filter(|(_, has)| has.master.is_some());
-    let mut minors = masters.filter_map(|(_, has)| minor(has.kubelet.as_ref()?)).peekable();
-    minors.peek().is_some() && minors.all(|its| its < wanted.minor)
+    let nodes = reachable_nodes(view, view.cluster.control_plane_nodes()).filter(|(_, facts)| facts.master.is_some());
+    let mut minors = nodes.filter_map(|(_, facts)| minor(facts.kubelet.as_ref()?)).peekable();
+    minors.peek().is_some() && minors.all(|other| other < wanted.minor)
 }

@@ -40,15 +40,15 @@ impl Installed {
     }
 }
 
-/// A packaged version is usually older, and could not read the data.
+/// Refuses to switch from an upstream release to the package, which is usually older and could not read the data.
 fn refuse_return_to_package(
     project: Project,
     installed: impl IntoIterator<Item = Installed>,
 ) -> Result<Option<Note>, Note> {
-    let note = |has: Installed| {
-        Note::new("kubernetes-upstream-stays").with("project", project.name()).with("version", has.version)
+    let note = |current: Installed| {
+        Note::new("kubernetes-upstream-stays").with("project", project.name()).with("version", current.version)
     };
-    installed.into_iter().find(|has| has.upstream).map(note).map_or(Ok(None), Err)
+    installed.into_iter().find(|current| current.upstream).map(note).map_or(Ok(None), Err)
 }
 
 /// The announcement of a change of the Kubernetes etcd, or why it is refused. `members`: the reachable ones that have data.
@@ -84,16 +84,21 @@ pub(crate) fn check_etcd_change(
     Ok(members.iter().map(|member| member.version).filter(|version| *version != wanted).min().map(note))
 }
 
-/// The same for containerd on one node.
-pub(super) fn check_containerd_change(wanted: Option<Version>, has: Option<Installed>) -> Result<Option<Note>, Note> {
-    let Some(wanted) = wanted else { return refuse_return_to_package(Project::Containerd, has) };
-    let Some(from) = has.map(|has| has.version).filter(|version| *version != wanted) else { return Ok(None) };
+/// Like [`check_etcd_change`], for containerd on one node.
+pub(super) fn check_containerd_change(
+    wanted: Option<Version>,
+    current: Option<Installed>,
+) -> Result<Option<Note>, Note> {
+    let Some(wanted) = wanted else { return refuse_return_to_package(Project::Containerd, current) };
+    let Some(from) = current.map(|current| current.version).filter(|version| *version != wanted) else {
+        return Ok(None);
+    };
     let note = |code: &str| Note::new(code).with("from", from).with("to", wanted);
     // Version 2 migrates the metadata database.
     if wanted.0 < from.0 {
         return Err(note("kubernetes-containerd-back"));
     }
-    // The next minor version, and the steps that containerd's release policy adds.
+    // Supported: the next minor version, and the additional paths in containerd's release policy.
     let supported = match (from.series(), wanted.series()) {
         ((1, 6 | 7), (2, 0)) | ((1, 7), (2, 3)) => true,
         ((major, minor), to) => to == (major, minor) || to == (major, minor + 1),
@@ -101,7 +106,8 @@ pub(super) fn check_containerd_change(wanted: Option<Version>, has: Option<Insta
     Ok(Some(note("plan-kubernetes-containerd-version").with("supported", if supported { "yes" } else { "no" })))
 }
 
-/// A warning if containerd's table of supported Kubernetes versions excludes this pair. The table begins with 1.32.
+/// A warning if containerd's table of supported Kubernetes versions excludes this combination. The table begins with
+/// 1.32.
 pub(super) fn unsupported_containerd(kubernetes: &Kubernetes, version: Version) -> Option<Note> {
     let oldest: &[Version] = match kubernetes.minor {
         ..32 => return None,
@@ -111,18 +117,18 @@ pub(super) fn unsupported_containerd(kubernetes: &Kubernetes, version: Version) 
         35 => &[Version(1, 7, 28), Version(2, 1, 5), Version(2, 2, 0)],
         _ => &[Version(2, 2, 0)],
     };
-    let listed = oldest.iter().any(|least| least.series() == version.series() && *least <= version);
-    let newer = oldest.iter().all(|least| *least <= version);
+    let listed = oldest.iter().any(|minimum| minimum.series() == version.series() && *minimum <= version);
+    let newer = oldest.iter().all(|minimum| *minimum <= version);
     let note =
         Note::new("kubernetes-containerd-unsupported").with("version", kubernetes.version()).with("has", version);
-    let supported: Vec<_> = oldest.iter().map(|least| format!("{least}+")).collect();
+    let supported: Vec<_> = oldest.iter().map(|minimum| format!("{minimum}+")).collect();
     (!listed && !newer).then(|| note.with("supported", supported.join(", ")))
 }
 
-/// The same for the version that a node will run.
-pub(super) fn unsupported_on(kubernetes: &Kubernetes, has: Option<Installed>) -> Option<Note> {
+/// Like [`unsupported_containerd`], for the version that a node will run.
+pub(super) fn unsupported_on(kubernetes: &Kubernetes, current: Option<Installed>) -> Option<Note> {
     let wanted = kubernetes.upstream.runtime.map(|versions| versions.containerd);
-    unsupported_containerd(kubernetes, wanted.or(has.map(|has| has.version))?)
+    unsupported_containerd(kubernetes, wanted.or(current.map(|current| current.version))?)
 }
 
 #[cfg(test)]
@@ -145,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn etcd_moves_up_one_minor_version_at_a_time() {
+    fn etcd_upgrades_one_minor_version_at_a_time() {
         for (members, wanted, absent, expected) in [
             ("", "3.6.5", false, ""),
             ("3.4.23-4+b4", "", false, ""),
@@ -161,15 +167,15 @@ mod tests {
             ("v3.6.5 v3.5.30", "3.5.30", false, "minor=no"),
             ("v3.6.5 v3.6.5", "3.5.30", false, "back"),
         ] {
-            let has: Vec<_> = members.split_whitespace().map(installed).collect();
-            let result = check_etcd_change(Version::parse(wanted), &has, if absent { &["node3"] } else { &[] });
+            let current: Vec<_> = members.split_whitespace().map(installed).collect();
+            let result = check_etcd_change(Version::parse(wanted), &current, if absent { &["node3"] } else { &[] });
             assert_eq!(verdict(result, "minor"), expected, "{members} to {wanted}");
         }
     }
 
     #[test]
-    fn containerd_never_returns_to_version_1() {
-        for (has, wanted, expected) in [
+    fn containerd_upgrade_paths_are_checked_and_major_downgrades_refused() {
+        for (current, wanted, expected) in [
             ("1.6.20~ds1-1", "", ""),
             ("1.6.20~ds1-1", "2.0.11", "supported=yes"),
             ("1.6.20~ds1-1", "2.1.9", "supported=no"),
@@ -180,13 +186,13 @@ mod tests {
             ("v2.1.9", "1.7.33", "kubernetes-containerd-back"),
             ("v2.1.9", "", "kubernetes-upstream-stays"),
         ] {
-            let result = check_containerd_change(Version::parse(wanted), Some(installed(has)));
-            assert_eq!(verdict(result, "supported"), expected, "{has} to {wanted}");
+            let result = check_containerd_change(Version::parse(wanted), Some(installed(current)));
+            assert_eq!(verdict(result, "supported"), expected, "{current} to {wanted}");
         }
     }
 
     #[test]
-    fn containerds_support_table_decides_the_warning() {
+    fn a_containerd_version_outside_the_support_table_causes_a_warning() {
         let example = model::parse(model::preset(model::Preset::Kubernetes)).unwrap().kubernetes.unwrap();
         assert_eq!(unsupported_on(&example, None), None);
         for (minor, version, warns) in [

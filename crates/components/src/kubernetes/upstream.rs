@@ -1,7 +1,7 @@
 //! etcd and the container runtime from upstream releases.
 //!
-//! All hosts download a release when a run begins. A unit file names the directory of its version, so a version change is an
-//! ordinary restart: one host at a time, guarded, and reverted if the unit fails.
+//! All hosts download a release when a run begins. A unit file refers to the directory of its version, so a version
+//! change is an ordinary restart: one host at a time, guarded, and reverted if the unit fails.
 
 use minijinja::{Value, context};
 use model::{Cluster, RuntimeVersions, Version};
@@ -35,8 +35,9 @@ pub(crate) fn directory(project: Project, version: Version) -> String {
 
 pub(crate) fn install(cluster: &Cluster, project: Project, version: Version) -> Resource {
     let kubernetes = cluster.kubernetes.as_ref();
-    let of_pair = || Some(format!("https://{}/files/{FOLDER}", pair::service(cluster)?));
-    let from = kubernetes.and_then(|it| it.upstream.from.clone()).or_else(of_pair).unwrap_or_else(|| ORIGIN.to_owned());
+    let pair_url = || Some(format!("https://{}/files/{FOLDER}", pair::service(cluster)?));
+    let from =
+        kubernetes.and_then(|it| it.upstream.from.clone()).or_else(pair_url).unwrap_or_else(|| ORIGIN.to_owned());
     let proxy = kubernetes.and_then(|it| proxy(cluster, it));
     Resource::Release(Install { project, version: version.to_string(), from, proxy })
 }
@@ -56,8 +57,9 @@ pub(super) fn runtime_resources(cluster: &Cluster) -> Vec<Resource> {
         trigger(UNIT, UnitEffect::Restart),
     );
     let (ctr, list) =
-        (format!("{}/ctr", Project::Containerd.link()), |words: &[&str]| words.iter().map(|&w| w.to_owned()).collect());
-    // An operator's own file stays. `find` also sees the link before containerd's first start gives it a target.
+        (format!("{}/ctr", Project::Containerd.link()), |args: &[&str]| args.iter().map(|&w| w.to_owned()).collect());
+    // An existing file of the operator is kept. `find` also sees the link before containerd's first start gives it a
+    // target.
     let link = Resource::Command {
         name: format!("link{CTR}"),
         shows: list(&["find", CTR, "-prune", "-false"]),

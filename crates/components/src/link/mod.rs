@@ -18,7 +18,8 @@ use crate::shared::probe;
 pub struct Links;
 declare_component!(Links, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
-/// The number of peers that a host probes on each link. Two are needed to locate a silent loss.
+/// The number of peers that a host probes on each link. Two are needed to locate a link that drops packets without
+/// losing its carrier.
 const PROBED_PEERS: usize = 5;
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -74,10 +75,10 @@ fn link_probe(ServiceLink { network, address }: ServiceLink<'_>) -> Probe {
 
 /// The agents probe each other on every service network.
 pub(crate) fn firewall_rules(cluster: &Cluster, host: &Host) -> Vec<FirewallRule> {
-    let opening = |link: ServiceLink<'_>| {
+    let rule = |link: ServiceLink<'_>| {
         FirewallRule::required(Traffic::Tcp([AGENT_PORT].into()), addresses_on(cluster, link.network))
     };
-    cluster.service_links(host).into_iter().map(opening).collect()
+    cluster.service_links(host).into_iter().map(rule).collect()
 }
 
 /// The route of replies from a service address to a remote client. The destination is reserved for benchmarks (RFC 2544,
@@ -121,7 +122,7 @@ impl Preflight for Links {
 }
 
 impl Membership for Links {
-    /// Without the address, the interface for the virtual IPs is unknown.
+    /// Refuses a host that lacks a service address, because the interface for the virtual IPs is unknown.
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let refusal = |host: &Host| {
             let at = HostFacts { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
@@ -136,8 +137,8 @@ impl Membership for Links {
 }
 
 impl FailureModel for Links {
-    /// A primary without its link hands over to a member with one. The rule is not the database's own, because it protects
-    /// no data. Other holders have their link in their own rules.
+    /// A primary without its link hands over to a member with one. The rule is separate from the database's, because it
+    /// protects no data. Other virtual IP holders include their links in their own rules.
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let Some((_, vip)) = mode::primary_vip(cluster) else { return vec![] };
         let holder = |host: &Host| {

@@ -29,7 +29,7 @@ fn candidate_endpoints<'c>(
 
 /// The `virtual_server` blocks of a director's keepalived configuration.
 pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
-    let of_endpoint = |(endpoint, vip, lvs): (&Endpoint, &Vip, &model::Lvs)| {
+    let endpoint_blocks = |(endpoint, vip, lvs): (&Endpoint, &Vip, &model::Lvs)| {
         let checked =
             endpoint.ports.iter().map(|port| (proxy::frontend_protocol(cluster, endpoint, *port), *port)).min();
         let check = match checked {
@@ -42,7 +42,7 @@ pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
             context! { address, weight => lvs.weights.get(&h.name).unwrap_or(&1) }
         };
         let servers: Vec<_> = cluster.gateways().into_iter().map(server).collect();
-        let of_port = |port: &u16| {
+        let port_block = |port: &u16| {
             context! {
                 address => vip.address.to_string(), port, service => SocketAddr::new(vip.address, *port).to_string(),
                 idle => proxy::idle_s(cluster), vrid => vip.vrid, scheduler => lvs.scheduler.word(), persistence => lvs.persistence_s,
@@ -50,9 +50,9 @@ pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
                 servers => servers.clone(), check, check_port => checked.map(|(_, port)| port), page => proxy::HEALTH,
             }
         };
-        endpoint.ports.iter().map(of_port).collect::<Vec<_>>()
+        endpoint.ports.iter().map(port_block).collect::<Vec<_>>()
     };
-    candidate_endpoints(cluster, host).flat_map(of_endpoint).collect()
+    candidate_endpoints(cluster, host).flat_map(endpoint_blocks).collect()
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -114,10 +114,10 @@ impl FailureModel for Lvs {
 
 impl Monitoring for Lvs {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let of = |(e, vip, _): (&Endpoint, &Vip, _)| {
+        let sockets = |(e, vip, _): (&Endpoint, &Vip, _)| {
             e.ports.iter().map(|p| SocketAddr::new(vip.address, *p)).collect::<Vec<_>>()
         };
-        let kind = ProbeKind::Director { services: candidate_endpoints(cluster, host).flat_map(of).collect() };
+        let kind = ProbeKind::Director { services: candidate_endpoints(cluster, host).flat_map(sockets).collect() };
         vec![Probe { component: ID.to_owned(), name: "forwards".to_owned(), kind }]
     }
 

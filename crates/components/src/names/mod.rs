@@ -48,10 +48,12 @@ impl Disruption for Names {
 
 impl Monitoring for Names {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let each = named(cluster).flat_map(|(address, names)| names.into_iter().map(move |name| (name, address)));
-        // Distributions point a host's own name to loopback, and sites their short names to other networks.
+        let endpoint_names =
+            named(cluster).flat_map(|(address, names)| names.into_iter().map(move |name| (name, address)));
+        // Skip the host's own name, which distributions map to loopback, and short names, which may map to other
+        // networks.
         let others = cluster.hosts.iter().filter(|h| h.name != host.name).map(|h| (full_name(cluster, h), h.address));
-        let kind = ProbeKind::Names { addresses: each.chain(others).collect() };
+        let kind = ProbeKind::Names { addresses: endpoint_names.chain(others).collect() };
         vec![Probe { component: ID.to_owned(), name: "resolve".to_owned(), kind }]
     }
 
@@ -61,7 +63,7 @@ impl Monitoring for Names {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // One name that never changes stands for the block: with the full list, every new host would restart all agents.
+        // Check only one stable name: with the full list, every new host would restart all agents.
         let kind = ProbeKind::NameListed { name: full_name(cluster, host) };
         vec![(None, Probe { component: ID.to_owned(), name: "listed".to_owned(), kind })]
     }

@@ -24,14 +24,13 @@ const SECRETS: &str = "/etc/quorate/notify";
 const PORT: u16 = 9348;
 /// Each observer queries every agent, so their number is limited.
 const MAX_OBSERVERS: usize = 5;
-/// Its ledger of events.
+/// The notifier's event log.
 pub const LEDGER: &str = "/var/lib/quorate/notify/ledger.json";
-/// The outage alerts that it has seen clear at least once.
+/// The outage alerts that the notifier has seen inactive at least once.
 pub const ESTABLISHED: &str = "/var/lib/quorate/notify/established.json";
 /// Contains a note while a message cannot be delivered.
 pub const DELIVERY_ERROR: &str = "/var/lib/quorate/notify/trouble.json";
 
-/// The notifier's configuration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Config {
     pub host: HostName,
@@ -59,12 +58,12 @@ pub fn secret_file(name: &str) -> PathBuf {
 
 /// The restart that a new binary requires, if the host runs a notifier.
 pub(crate) fn restart_trigger(cluster: &Cluster, host: &Host) -> Option<UnitTrigger> {
-    let here = memo::runs_on(&Notify, cluster, host);
-    here.then(|| UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart })
+    let runs_here = memo::runs_on(&Notify, cluster, host);
+    runs_here.then(|| UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart })
 }
 
-/// The cluster as a notifier sees it: enough to derive every alert, and nothing else to leak or to restart for. Its
-/// configuration is world-readable.
+/// The cluster, reduced to the settings from which alerts derive. The notifier's configuration is world-readable, and a
+/// change of it causes a restart.
 pub fn redacted(cluster: &Cluster) -> Cluster {
     let mut cluster = cluster.clone();
     for host in &mut cluster.hosts {
@@ -96,10 +95,10 @@ pub fn redacted(cluster: &Cluster) -> Cluster {
 
 /// The daemon and its configuration. Deployed in the agent's steps, which install the binary that both run.
 pub(crate) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
-    let Some(touch) = restart_trigger(at.cluster, at.host) else { return vec![] };
+    let Some(restart) = restart_trigger(at.cluster, at.host) else { return vec![] };
     let cluster = redacted(at.cluster);
     let secret = |(name, _): (String, _)| {
-        secret_resource(secret_file(&name), ACCOUNT, 0o640, &name, vec![], vec![touch.clone()])
+        secret_resource(secret_file(&name), ACCOUNT, 0o640, &name, vec![], vec![restart.clone()])
     };
     let unit = render(
         include_str!("quorate-notify.service.j2"),
@@ -108,7 +107,7 @@ pub(crate) fn desired(at: HostFacts<'_>) -> Vec<Resource> {
     let mut resources = vec![Resource::User { name: ACCOUNT.to_owned() }, directory(SECRETS, "root", ACCOUNT, 0o750)];
     resources.extend(at.cluster.notify_secrets().into_iter().map(secret));
     let config = agent_config::text(&Config { host: at.host.name.clone(), cluster });
-    resources.push(plain_file(CONFIGURATION, config, vec![touch]));
+    resources.push(plain_file(CONFIGURATION, config, vec![restart]));
     resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
     resources
 }
@@ -156,7 +155,8 @@ impl Monitoring for Notify {
         }
         let [runs, delivers] =
             ["runs", "delivers"].map(|name| format!("quorate_probe_ok{{component=\"{ID}\",name=\"{name}\"}}"));
-        // One alert for all notifiers, which take turns at the same channels. A stopped one leaves an outdated note.
+        // One alert for all notifiers, which take turns at the same channels. Stopped ones are excluded, because their
+        // note is stale.
         let undelivered = format!("min({delivers} unless on (instance) {runs} == 0) == 0");
         vec![
             AlertRule { name: "down", expression: format!("{runs} == 0"), hold_s: 120, critical: false },

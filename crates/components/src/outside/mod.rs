@@ -30,18 +30,18 @@ impl Component for Outside {
 impl FailureModel for Outside {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let mut found: Vec<(Capability, String)> = Vec::new();
-        found.extend(database_dependency(cluster).map(|what| (Capability::Database, what)));
-        found.extend(storage_dependency(cluster).map(|what| (Capability::Storage, what)));
+        found.extend(database_dependency(cluster).map(|name| (Capability::Database, name)));
+        found.extend(storage_dependency(cluster).map(|name| (Capability::Storage, name)));
         for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && dns::answers_for_its_name(cluster))) {
-            let further = endpoint_dependency(endpoint).map(|what| (self.0.endpoint_capability(endpoint), what));
+            let dependency = endpoint_dependency(endpoint).map(|name| (self.0.endpoint_capability(endpoint), name));
             // An external database's endpoint may duplicate the database's own entry.
-            found.extend(further.filter(|f| !found.contains(f)));
+            found.extend(dependency.filter(|f| !found.contains(f)));
         }
-        found.into_iter().map(|(capability, what)| (capability, Rule::Outside(what))).collect()
+        found.into_iter().map(|(capability, name)| (capability, Rule::Outside(name))).collect()
     }
 }
 
-/// The external database, as the rules name it.
+/// The external database's name in rules.
 pub(crate) fn database_dependency(cluster: &Cluster) -> Option<String> {
     match cluster.database.as_ref().map(|d| &d.mode) {
         Some(DatabaseMode::External { host, port, .. }) => Some(format!("database: {host}:{port}")),
@@ -49,13 +49,13 @@ pub(crate) fn database_dependency(cluster: &Cluster) -> Option<String> {
     }
 }
 
-/// The external storage, as the rules name it.
+/// The external storage's name in rules.
 pub(crate) fn storage_dependency(cluster: &Cluster) -> Option<String> {
     let Some(Storage::External { address, .. }) = &cluster.storage else { return None };
     Some(format!("storage: {address}"))
 }
 
-/// The external load balancer or DNS name of an endpoint, as the rules name it.
+/// The name in rules of an endpoint's external load balancer or DNS record.
 fn endpoint_dependency(endpoint: &Endpoint) -> Option<String> {
     let address = match &endpoint.kind {
         EndpointKind::External { address } => address,

@@ -21,8 +21,7 @@ pub enum Balancer {
 
 /// The load balancer's configuration, with TCP passthrough.
 ///
-/// # Errors
-/// When the file has no such endpoint, or this balancer would send writes to the wrong server.
+/// # Errors Fails if the cluster file has no external endpoint, or this balancer would send writes to the wrong server.
 pub fn export(catalog: Catalog, cluster: &Cluster, balancer: Balancer) -> Result<String, Note> {
     let mut pools = Vec::new();
     for endpoint in &cluster.endpoints {
@@ -62,7 +61,7 @@ fn pool(
     hosts: &[&Host],
 ) -> Value {
     let agent = agent_check_path(endpoint);
-    let behind = if agent.is_some() { model::DATABASE_PORT } else { port };
+    let backend_port = if agent.is_some() { model::DATABASE_PORT } else { port };
     let page = match reach::probe_kind(catalog, endpoint, cluster, SocketAddr::from(([0, 0, 0, 0], port))) {
         ProbeKind::Http { path, .. } => Some(path),
         _ => agent.map(str::to_owned),
@@ -70,7 +69,7 @@ fn pool(
     // BIG-IP writes a dot between an IPv6 address and its port.
     let f5 = |address: IpAddr, port| format!("{address}{}{port}", if address.is_ipv4() { ':' } else { '.' });
     let server = |h: &&Host| {
-        context! { name => h.name.as_str(), address => SocketAddr::new(h.address, behind).to_string(), f5 => f5(h.address, behind) }
+        context! { name => h.name.as_str(), address => SocketAddr::new(h.address, backend_port).to_string(), f5 => f5(h.address, backend_port) }
     };
     context! {
         name => format!("{}_{}_{port}", cluster.name, endpoint.name), page, agent_port => agent.map(|_| AGENT_PORT),

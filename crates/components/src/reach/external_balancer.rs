@@ -45,7 +45,7 @@ fn expected_response(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, p
         Capability::Database | Capability::Reads => ExpectedResponse::SqlGreeting,
         _ if placement::serves(cluster, endpoint) => match proxy::frontend_protocol(cluster, endpoint, port) {
             proxy::FrontendProtocol::Tcp => ExpectedResponse::Connection,
-            speaks => page(proxy::HEALTH, speaks == proxy::FrontendProtocol::Https),
+            protocol => page(proxy::HEALTH, protocol == proxy::FrontendProtocol::Https),
         },
         Capability::Control if cluster.kubernetes.is_some() => ExpectedResponse::Connection,
         _ if endpoint.name == model::PLATFORM => page(page::HEALTH, false),
@@ -70,16 +70,17 @@ pub(crate) fn functional_probe(
 pub fn backend_probe(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
     let EndpointKind::External { .. } = endpoint.kind else { return None };
     expected_response(catalog, cluster, endpoint, *endpoint.ports.first()?)
-        .filter(|sign| *sign != ExpectedResponse::SqlGreeting)?;
+        .filter(|response| *response != ExpectedResponse::SqlGreeting)?;
     let addresses = hosts(catalog, cluster, endpoint).into_iter().map(|host| host.address);
-    let doors = addresses.flat_map(|at| endpoint.ports.iter().map(move |port| SocketAddr::new(at, *port))).collect();
-    Some(probe(ENDPOINT, &format!("behind-{}", endpoint.name), ProbeKind::Doors { doors }))
+    let sockets =
+        addresses.flat_map(|address| endpoint.ports.iter().map(move |port| SocketAddr::new(address, *port))).collect();
+    Some(probe(ENDPOINT, &format!("behind-{}", endpoint.name), ProbeKind::Doors { doors: sockets }))
 }
 
 /// [`backend_probe`] for the endpoints of which a host is a backend, or for all of them from the operator's machine.
 pub fn backend_probes_from(catalog: Catalog, cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> {
     let external = cluster.endpoints.iter().filter(|e| matches!(e.kind, EndpointKind::External { .. }));
-    let tries =
+    let is_backend =
         |e: &&Endpoint| host.is_none_or(|host| hosts(catalog, cluster, e).iter().any(|it| it.name == host.name));
-    external.filter(tries).filter_map(|endpoint| backend_probe(catalog, cluster, endpoint)).collect()
+    external.filter(is_backend).filter_map(|endpoint| backend_probe(catalog, cluster, endpoint)).collect()
 }

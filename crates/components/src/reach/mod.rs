@@ -69,10 +69,10 @@ pub(crate) fn probe_kind(catalog: Catalog, endpoint: &Endpoint, cluster: &Cluste
 pub fn used_by_hosts(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> bool {
     let workloads = cluster.platform.is_some() || !cluster.with_role(Role::Compute).is_empty();
     // A service that Quorate does not start may use the database without declaring it.
-    let may_ask =
+    let may_use_database =
         |service: &model::Service| service.uses_database() || (service.run.is_none() && !service.hosts().is_empty());
     match catalog.endpoint_capability(endpoint) {
-        Capability::Database | Capability::Reads => workloads || cluster.services.iter().any(may_ask),
+        Capability::Database | Capability::Reads => workloads || cluster.services.iter().any(may_use_database),
         Capability::Control => workloads,
         Capability::Artifacts => endpoint.pair,
         _ => false,
@@ -90,9 +90,9 @@ fn elections(catalog: Catalog, cluster: &Cluster) -> Vec<ElectionGroup> {
 }
 
 /// The hosts whose agents exchange results: all candidates, and others up to [`MIN_WITNESSES`].
-fn witnesses(cluster: &Cluster, choices: &[ElectionGroup]) -> Vec<HostName> {
-    let chosen = |h: &&Host| choices.iter().flat_map(|c| &c.candidates).any(|c| c.host == h.name.as_str());
-    let (mut candidates, others): (Vec<&Host>, Vec<&Host>) = cluster.hosts.iter().partition(chosen);
+fn witnesses(cluster: &Cluster, groups: &[ElectionGroup]) -> Vec<HostName> {
+    let is_candidate = |h: &&Host| groups.iter().flat_map(|c| &c.candidates).any(|c| c.host == h.name.as_str());
+    let (mut candidates, others): (Vec<&Host>, Vec<&Host>) = cluster.hosts.iter().partition(is_candidate);
     let missing = MIN_WITNESSES.saturating_sub(candidates.len());
     candidates.extend(others.into_iter().take(missing));
     candidates.into_iter().map(|h| h.name.clone()).collect()

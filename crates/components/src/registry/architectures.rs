@@ -41,16 +41,16 @@ pub fn architecture_gaps(
     }
 }
 
-/// `has` tells whether the bundle has the content for an architecture, by Debian's name.
+/// `has_content` returns whether the bundle has the content for an architecture, by Debian's name.
 fn gap<'h>(
     content: &str,
     hosts: impl Iterator<Item = (&'h HostName, &'h Architecture)>,
-    has: impl Fn(&str) -> bool,
+    has_content: impl Fn(&str) -> bool,
 ) -> Option<Note> {
-    let present: Vec<_> = Architecture::ALL.into_iter().filter(|it| has(it.debian())).collect();
-    let lacking: Vec<_> = hosts.filter(|(_, architecture)| !present.contains(architecture)).collect();
-    let (other, (_, needed)) = present.first().zip(lacking.first())?;
-    let names: Vec<_> = lacking.iter().map(|(host, _)| host.to_string()).collect();
+    let present: Vec<_> = Architecture::ALL.into_iter().filter(|it| has_content(it.debian())).collect();
+    let unsupported: Vec<_> = hosts.filter(|(_, architecture)| !present.contains(architecture)).collect();
+    let (other, (_, needed)) = present.first().zip(unsupported.first())?;
+    let names: Vec<_> = unsupported.iter().map(|(host, _)| host.to_string()).collect();
     let note = Note::new("bundle-lacks-architecture").with("content", content).with("hosts", abbreviated_list(&names));
     Some(note.with("needs", needed).with("has", other))
 }
@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_content_that_depends_on_the_architecture_can_be_missing() {
+    fn only_architecture_specific_content_is_reported_as_missing() {
         let cluster = model::parse(model::preset(model::Preset::Kubernetes)).unwrap();
         let hosts = [("node1".into(), Architecture::X86_64), ("node2".into(), Architecture::Aarch64)].into();
         let gaps = |files: &[&str], image: &str, platforms: &[&str]| {
@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn packages_count_only_if_the_hosts_fetch_them_from_the_pair() {
+    fn package_architectures_are_checked_only_if_the_pair_serves_packages() {
         let mut cluster = model::parse(include_str!("../../../../examples/offline.yaml")).unwrap();
         let hosts = [("node1".into(), Architecture::Aarch64)].into();
         let files = [("debian/pool/a_1_amd64.deb".to_owned(), Digest::new([0; 32]))].into();

@@ -13,11 +13,12 @@ pub(super) fn hosts_toml(registry: &str) -> String {
 
 /// containerd's `hosts.toml` for a registry, and its directory.
 pub(crate) fn for_containerd(registry: &str, text: String) -> [Resource; 2] {
-    let place = format!("{CONTAINERD}/{registry}");
-    [directory(&place, "root", "root", 0o755), plain_file(&hosts_toml(registry), text, vec![])]
+    let dir = format!("{CONTAINERD}/{registry}");
+    [directory(&dir, "root", "root", 0o755), plain_file(&hosts_toml(registry), text, vec![])]
 }
 
-/// Where nodes have a registry's private CA. Outside the registry's own directory, which another component may own.
+/// The path of a registry's private CA on nodes. It is outside the registry's directory, which another component may
+/// own.
 pub(crate) fn ca_file(registry: &ImageRegistry) -> Option<String> {
     registry.ca_file.as_ref().map(|_| format!("/etc/quorate/kubernetes/registry-{}.crt", registry.address))
 }

@@ -1,6 +1,6 @@
-//! The pair behind a DNS name (DCE-2, DCE-3, DCE-16). Each host's BIND is a primary for that name, and the local sync
-//! daemon updates it: a secondary would accept no update while its primary is down. Alternatively, the daemons update
-//! an external DNS server.
+//! DNS failover for the two bootstrap hosts (requirements DCE-2, DCE-3, DCE-16). Each host's BIND is a primary for that
+//! name, and the local sync daemon updates it: a secondary would accept no update while its primary is down.
+//! Alternatively, the daemons update an external DNS server.
 
 use minijinja::context;
 use model::{Bootstrap, BootstrapDns, Cluster};
@@ -43,7 +43,7 @@ pub(super) fn settings(cluster: &Cluster) -> Option<&BootstrapDns> {
     cluster.bootstrap.as_ref()?.dns.as_ref()
 }
 
-/// The TSIG key that signs updates. AppArmor confines BIND to its own directory.
+/// The path of the TSIG key that signs updates. AppArmor confines BIND to its own directory.
 pub(super) fn key_file(dns: &BootstrapDns) -> &'static str {
     if dns.server.is_none() { "/etc/bind/quorate.key" } else { "/etc/quorate/bootstrap/dns.key" }
 }
@@ -79,13 +79,13 @@ pub(super) fn missing_package_refusal(at: HostFacts<'_>, image: &Image) -> Optio
 
 pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     let Some(dns) = settings(at.cluster) else { return vec![] };
-    let own = dns.server.is_none();
-    let restart = || if own { trigger(UNIT, UnitEffect::Restart) } else { vec![] };
+    let runs_own_bind = dns.server.is_none();
+    let restart = || if runs_own_bind { trigger(UNIT, UnitEffect::Restart) } else { vec![] };
     let key = dns.server.as_ref().map_or(KEY, |server| &server.key);
     let mut resources: Vec<_> = missing_packages(at).into_iter().map(Resource::package).collect();
     resources.push(secret_resource(
         key_file(dns),
-        if own { "bind" } else { "root" },
+        if runs_own_bind { "bind" } else { "root" },
         0o640,
         Bootstrap::DNS_KEY,
         vec![
@@ -95,7 +95,7 @@ pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
         ],
         restart(),
     ));
-    if !own {
+    if !runs_own_bind {
         return resources;
     }
     let member = |host: &&model::Host| {
@@ -117,7 +117,6 @@ pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     resources
 }
 
-/// Whether the pair has DNS servers of its own.
 pub(crate) fn answers_for_its_name(cluster: &Cluster) -> bool {
     unit(cluster).is_some()
 }

@@ -37,7 +37,7 @@ const STANDBY: Metric = Metric {
     help: "Seconds since the bootstrap endpoint moved to the standby; 0 if it is not on the standby.",
     reading: ON_STANDBY,
 };
-/// The guide requires a prompt failback to the primary (DCE-1).
+/// DaoCloud's guide requires a prompt failback to the primary (DCE-1).
 const STANDBY_LIMIT_S: u64 = 3600;
 
 /// Fetches one artifact of each kind from a host of the pair. Can run on any host (DCE-11, DCE-14).
@@ -51,7 +51,6 @@ pub fn integrity_probe() -> Probe {
     probe(ID, "whole", ProbeKind::Bootstrap(Check::Whole))
 }
 
-/// The notes derived from all hosts' reports.
 pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let reading = |name| reports.values().flatten().filter_map(move |report| report.readings.get(name));
     let mut notes = Vec::new();
@@ -60,9 +59,10 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         notes.push(Note::new(code::BOOTSTRAP_EMPTY).with("packages", packages));
     }
     let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
-    let spread = cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));
+    let is_load_balanced =
+        cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));
     if let [primary, standby] = cluster.bootstrap_hosts()[..]
-        && !spread
+        && !is_load_balanced
         && by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&standby.name.0))
     {
         let seconds = reading(ON_STANDBY).filter_map(|seconds| seconds.parse::<u64>().ok()).max().filter(|s| *s > 0);
@@ -70,10 +70,10 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let note = Note::new(code::BOOTSTRAP_ON_STANDBY).with("standby", &standby.name).with("primary", &primary.name);
         notes.push(note.with("minutes", minutes).with("seconds", seconds.unwrap_or(0)));
     }
-    let lacks = |(_, reports): &(_, &Vec<ProbeReport>)| {
+    let lacks_reverse_dns = |(_, reports): &(_, &Vec<ProbeReport>)| {
         reports.iter().any(|report| report.readings.contains_key(NO_REVERSE_DNS))
     };
-    let hosts: Vec<_> = reports.iter().filter(lacks).map(|(host, _)| host.to_string()).collect();
+    let hosts: Vec<_> = reports.iter().filter(lacks_reverse_dns).map(|(host, _)| host.to_string()).collect();
     notes.extend(reading(NO_REVERSE_DNS).next().map(|address| {
         Note::new("bootstrap-nameless").with("address", address).with("hosts", abbreviated_list(&hosts))
     }));
@@ -89,10 +89,10 @@ pub fn name_servers(cluster: &Cluster) -> Option<(Vec<IpAddr>, u32)> {
 
 /// The effect of a cluster file change on the pair's clients.
 pub fn changes(before: &Cluster, after: &Cluster) -> Option<Note> {
-    let was = service(before)?;
+    let old = service(before)?;
     match service(after) {
-        None => Some(Note::new("plan-bootstrap-ends").with("name", was).with("directory", DIRECTORY)),
-        Some(now) if now != was => Some(Note::new("plan-bootstrap-renamed").with("name", was).with("new", now)),
+        None => Some(Note::new("plan-bootstrap-ends").with("name", old).with("directory", DIRECTORY)),
+        Some(new) if new != old => Some(Note::new("plan-bootstrap-renamed").with("name", old).with("new", new)),
         Some(_) => match (&before.bootstrap_hosts()[..], &after.bootstrap_hosts()[..]) {
             ([_, _], [_]) => Some(Note::new("plan-bootstrap-alone")),
             ([_, standby], [primary, _]) if standby.name == primary.name => {
@@ -107,10 +107,10 @@ pub fn changes(before: &Cluster, after: &Cluster) -> Option<Note> {
 pub fn name_servers_change(before: &Cluster, after: &Cluster) -> Option<Note> {
     let own = |cluster| dns::unit(cluster).and(name_servers(cluster)).map(|(addresses, _)| addresses);
     let listed = |all: &[IpAddr]| all.iter().map(IpAddr::to_string).collect::<Vec<_>>().join(", ");
-    let was = own(before)?;
-    let Some(now) = own(after) else { return Some(Note::new("plan-bootstrap-no-resolvers").with("was", listed(&was))) };
-    let differ = was.len() != now.len() || was.iter().any(|address| !now.contains(address));
-    differ.then(|| Note::new("plan-bootstrap-resolvers").with("was", listed(&was)).with("now", listed(&now)))
+    let old = own(before)?;
+    let Some(new) = own(after) else { return Some(Note::new("plan-bootstrap-no-resolvers").with("was", listed(&old))) };
+    let differ = old.len() != new.len() || old.iter().any(|address| !new.contains(address));
+    differ.then(|| Note::new("plan-bootstrap-resolvers").with("was", listed(&old)).with("now", listed(&new)))
 }
 
 /// A port conflict with another component on this host (DCE-15).
@@ -130,12 +130,12 @@ fn clash(pair: &Pair, cluster: &Cluster, host: &Host) -> Option<Note> {
 /// would even share the port.
 fn foreign_listener(pair: &Pair, HostFacts { cluster, host, facts }: HostFacts<'_>) -> Option<Note> {
     let own = pair.ports(cluster, host);
-    let in_the_way = |found: &&wire::facts::Listening| {
+    let conflicts = |found: &&wire::facts::Listening| {
         let bound = found.address.is_unspecified() || found.address == host.address || cluster.is_vip(found.address);
         let is_foreign = !found.unit.is_empty() && !facts.owned.contains(&format!("unit:{}", found.unit));
         bound && is_foreign && own.iter().any(|port| matches!(port, Port::Tcp(port, _) if *port == found.port))
     };
-    let found = facts.listening.iter().find(in_the_way)?;
+    let found = facts.listening.iter().find(conflicts)?;
     Some(
         Note::new("bootstrap-port-taken")
             .with("port", found.port)
@@ -184,7 +184,7 @@ impl Component for Pair {
         let Some(service) = service(at.cluster) else { return vec![] };
         let mut resources = servers::desired(at, &service);
         resources.extend(dns::desired(at, &service));
-        // Units last, and those that are to stop first among them.
+        // Units come last. Among them, stops precede starts.
         resources.sort_by_key(|resource| match resource {
             Resource::Unit { active, .. } => Some(*active),
             _ => None,
@@ -202,10 +202,10 @@ impl Component for Pair {
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
         let web = service(cluster).map(|service| Port::Tcp(service.port, Caller::Clients));
-        let name = dns::unit(cluster).map(|_| [Port::Tcp(dns::PORT, Caller::Clients), Port::Udp(dns::PORT)]);
+        let dns_ports = dns::unit(cluster).map(|_| [Port::Tcp(dns::PORT, Caller::Clients), Port::Udp(dns::PORT)]);
         web.into_iter()
             .chain([Port::Tcp(servers::REGISTRY_PORT, Caller::Host)])
-            .chain(name.into_iter().flatten())
+            .chain(dns_ports.into_iter().flatten())
             .collect()
     }
 
@@ -264,9 +264,9 @@ impl FailureModel for Pair {
 impl Monitoring for Pair {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let sync_daemon = probe(ID, "keeper", ProbeKind::Unit { unit: servers::SYNC_DAEMON_UNIT.to_owned() });
-        let room = probe(ID, "room", ProbeKind::Disk { directory: DIRECTORY.into() });
-        let name = dns::unit(cluster).map(|unit| probe(ID, "dns", ProbeKind::Unit { unit: unit.to_owned() }));
-        fetch_probe(cluster, host).into_iter().chain([integrity_probe(), sync_daemon, room]).chain(name).collect()
+        let disk = probe(ID, "room", ProbeKind::Disk { directory: DIRECTORY.into() });
+        let dns_server = dns::unit(cluster).map(|unit| probe(ID, "dns", ProbeKind::Unit { unit: unit.to_owned() }));
+        fetch_probe(cluster, host).into_iter().chain([integrity_probe(), sync_daemon, disk]).chain(dns_server).collect()
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
@@ -277,11 +277,12 @@ impl Monitoring for Pair {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // A host with a full disk or one damaged blob serves better than none.
-        let decides = |probe: &Probe| matches!(probe.kind, ProbeKind::Bootstrap(Check::Serves { .. } | Check::Stands));
+        // A full disk or a damaged blob does not fail the health check: a degraded host is better than none.
+        let is_health_check =
+            |probe: &Probe| matches!(probe.kind, ProbeKind::Bootstrap(Check::Serves { .. } | Check::Stands));
         let all =
             self.probes(cluster, host).into_iter().chain([probe(ID, "stands", ProbeKind::Bootstrap(Check::Stands))]);
-        all.map(|probe| (decides(&probe).then_some(ID), probe)).collect()
+        all.map(|probe| (is_health_check(&probe).then_some(ID), probe)).collect()
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

@@ -17,7 +17,7 @@ pub fn direct(resolv_conf: &str) -> Vec<IpAddr> {
     listed(resolv_conf).take(3).collect()
 }
 
-/// The same, with the stub of systemd-resolved replaced by the servers to which it forwards.
+/// Like [`direct`], with the stub of systemd-resolved replaced by the servers to which it forwards.
 pub fn effective(resolv_conf: &str, resolved_upstream: &str) -> Vec<IpAddr> {
     let expand = |server| if server == RESOLVED_STUB { listed(resolved_upstream).collect() } else { vec![server] };
     direct(resolv_conf).into_iter().flat_map(expand).collect()
@@ -32,7 +32,7 @@ mod tests {
     }
 
     #[test]
-    fn the_effective_resolvers_are_those_that_get_queries() {
+    fn effective_resolvers_are_the_first_three_with_the_stub_expanded() {
         let stub = "nameserver 127.0.0.53\noptions edns0 trust-ad\n".to_owned();
         let cases: [(String, String, &[u8]); 6] = [
             ("nameserver 10.0.0.11\nnameserver\t10.0.0.12 # standby\n".into(), file(&[]), &[11, 12]),

@@ -27,7 +27,7 @@ pub(super) const SYNC_DAEMON_UNIT: &str = "quorate-bootstrap-keeper.service";
 /// The package's own unit, which would accept pushes on port 5000.
 pub(super) const PACKAGED_REGISTRY_UNIT: &str = "docker-registry.service";
 const CONFIGURATION: &str = "/etc/quorate/bootstrap";
-/// Listens on loopback.
+/// The registry listens only on loopback.
 pub(super) const REGISTRY_PORT: u16 = 9349;
 /// The number of other hosts that are queried for the latest generation and uploads.
 const MAX_WITNESSES: usize = 5;
@@ -93,7 +93,7 @@ pub(super) fn desired(at: HostFacts<'_>, service: &Service) -> Vec<Resource> {
     resources
 }
 
-/// The name, and the addresses of both hosts (DCE-5, DCE-6).
+/// The certificate's subjects: the pair's name, and the addresses of both hosts (DCE-5, DCE-6).
 fn subjects(at: HostFacts<'_>, service: &Service) -> Vec<String> {
     let mut subjects: Vec<_> = at.cluster.bootstrap_hosts().iter().map(|host| host.address.to_string()).collect();
     subjects.push(service.name.clone());

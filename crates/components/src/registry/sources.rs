@@ -24,8 +24,8 @@ fn apt_query() -> Query<bool> {
     query::exists("/usr/bin/apt-get")
 }
 
-/// Warns if the host's resolvers do not include the pair. Only before its first run: afterwards a probe shows whether
-/// the name was delegated instead.
+/// Warns if the host's resolvers do not include the pair. Applies only before the host's first run: afterwards a probe
+/// shows whether the name was delegated instead.
 fn resolver_warning(at: HostFacts<'_>) -> Option<Finding> {
     let text = |path: &str| at.fact(&query::file(path)).map(|text| text.as_deref().unwrap_or_default());
     let resolv_conf = text(RESOLV_CONF).filter(|_| at.facts.owned.is_empty())?;
@@ -55,9 +55,9 @@ pub fn fetch_by_name_probe(cluster: &Cluster) -> Option<Probe> {
 
 /// Installs the CA as a symlink, so that it follows a CA rotation.
 fn ca_link(certificates: &str, service: &Service) -> [Resource; 2] {
-    let (place, list) =
-        (format!("{certificates}/{service}"), |words: &[&str]| words.iter().map(|w| (*w).to_owned()).collect());
-    let link = format!("{place}/quorate.crt");
+    let (dir, list) =
+        (format!("{certificates}/{service}"), |args: &[&str]| args.iter().map(|w| (*w).to_owned()).collect());
+    let link = format!("{dir}/quorate.crt");
     let linked = Resource::Command {
         name: format!("link{link}"),
         shows: list(&["readlink", &link]),
@@ -67,7 +67,7 @@ fn ca_link(certificates: &str, service: &Service) -> [Resource; 2] {
         secret: None,
         value: None,
     };
-    [directory(&place, "root", "root", 0o755), linked]
+    [directory(&dir, "root", "root", 0o755), linked]
 }
 
 fn mirrors(cluster: &Cluster) -> impl Iterator<Item = &String> {
@@ -115,12 +115,12 @@ impl Component for Sources {
         resources.extend(ca_link("/etc/containers/certs.d", &service));
         resources.extend(ca_link("/etc/docker/certs.d", &service));
         let is_node = at.cluster.nodes().iter().any(|node| node.name == at.host.name);
-        let leads = |registry: Option<&str>| {
+        let render_hosts_toml = |registry: Option<&str>| {
             let origin = registry.filter(|_| is_node).map(|name| origin(at.cluster, name)).unwrap_or_default();
             render(include_str!("hosts.toml.j2"), context! { origin, ..values(registry.map(folder)) })
         };
-        resources.extend(for_containerd(&service.to_string(), leads(None)));
-        resources.extend(pair.mirrors.iter().flat_map(|name| for_containerd(name, leads(Some(name)))));
+        resources.extend(for_containerd(&service.to_string(), render_hosts_toml(None)));
+        resources.extend(pair.mirrors.iter().flat_map(|name| for_containerd(name, render_hosts_toml(Some(name)))));
         if !mirrors.is_empty() {
             resources.push(directory("/etc/containers/registries.conf.d", "root", "root", 0o755));
             resources
@@ -140,9 +140,9 @@ impl Preflight for Sources {
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
         let replaced = |registry: &String| {
             let path = hosts_toml(registry);
-            let there = at.fact(&query::exists(&path)) == Some(&true);
+            let exists = at.fact(&query::exists(&path)) == Some(&true);
             let note = Note::new("bootstrap-replaces").with("path", &path).with("registry", registry);
-            let is_foreign = there && !at.facts.owned.contains(&format!("file:{path}"));
+            let is_foreign = exists && !at.facts.owned.contains(&format!("file:{path}"));
             is_foreign.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
         };
         mirrors(at.cluster).filter_map(replaced).chain(resolver_warning(at)).collect()

@@ -1,4 +1,4 @@
-//! SELinux labels for the binaries that Quorate installs outside the directories that a policy knows.
+//! SELinux labels for the binaries that Quorate installs in directories that the policy does not cover.
 
 use model::{Cluster, Engines, Host};
 use wire::query::{self, Query};
@@ -30,7 +30,7 @@ impl Component for Selinux {
     }
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
-        // In every mode, so that the host can be switched to enforcing later.
+        // Label in every mode, so that the host can be switched to enforcing later.
         (!at.facts.selinux.is_empty()).then_some(Resource::SelinuxLabels).into_iter().collect()
     }
 }
@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_host_with_a_policy_is_labelled_and_only_enforcing_ones_get_warnings() {
+    fn selinux_hosts_are_labelled_and_only_enforcing_ones_get_warnings() {
         let packages = &model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let image = &Cluster { engines: Some(Engines::Image { paths: vec![], signer: None }), ..packages.clone() };
         for (mode, cluster, domain, labelled, expected) in [

@@ -16,7 +16,8 @@ use crate::shared::services;
 /// Neither useradd nor systemd allocates from this range, and it fits a container with 65536 ids.
 const ID_RANGE: Range<u32> = 60_706..61_184;
 
-/// The order depends only on the name, so a rebuilt cluster owns the files that it restores. Do not change it.
+/// The candidate IDs for an account. Their order depends only on the name, so a rebuilt cluster owns the files that it
+/// restores. Do not change it.
 fn candidates(name: &str) -> impl Iterator<Item = AccountId> {
     let size = ID_RANGE.end - ID_RANGE.start;
     let first = ID_RANGE.start + name.bytes().fold(0, |hash, byte| (hash * 31 + u32::from(byte)) % size);
@@ -50,10 +51,11 @@ pub(super) fn agreement(view: ClusterFacts<'_>) -> Agreement {
         }
         let chosen = run.uid.map(AccountId::both);
         let common = chosen.or(most_common(&existing, |id| id)).unwrap_or(free);
-        let twin = runs().find(|(other, its)| other.name != service.name && chosen.is_some() && its.uid == run.uid);
+        let same_uid = runs()
+            .find(|(other, other_run)| other.name != service.name && chosen.is_some() && other_run.uid == run.uid);
         let mut planned = Vec::new();
         for (host, facts) in hosts {
-            let taken = occupant(facts, &name, common).or(twin.map(|(other, _)| &other.name));
+            let taken = occupant(facts, &name, common).or(same_uid.map(|(other, _)| &other.name));
             if let Some(other) = taken.filter(|_| chosen.is_some()) {
                 let note = Note::new("preflight-uid-taken").with("service", &service.name).with("uid", common.uid);
                 agreement.refusals.push((host.clone(), note.with("other", other).with("free", free.uid)));
@@ -64,7 +66,7 @@ pub(super) fn agreement(view: ClusterFacts<'_>) -> Agreement {
             let touches = Vec::from_iter(unit.map(|unit| UnitTrigger { unit, effect: UnitEffect::Restart }));
             let account = Resource::ServiceUser { name: name.clone(), id, touches };
             if current.is_none() && !ID_RANGE.contains(&id.uid) {
-                // Before a package or another component allocates the same number.
+                // Create the account early, before a package or another component allocates the same number.
                 agreement.resources.push((ids::IDENTITY, host.clone(), account.clone()));
             }
             agreement.resources.push((ID, host.clone(), account));
@@ -79,7 +81,7 @@ fn mismatch(service: &Service, ids: String, free: AccountId) -> Note {
     Note::new("service-ids-differ").with("service", &service.name).with("ids", ids).with("free", free.uid)
 }
 
-/// An account that the operator or a package has created matters only on shared storage.
+/// Warns if an account that the operator or a package created has different IDs. This matters only on shared storage.
 fn foreign_account(service: &Service, hosts: &[(&HostName, &Facts)]) -> Option<Note> {
     let user = service.run.as_ref().filter(|run| run.storage && run.runtime().is_none())?.user.as_ref()?;
     let ids = differences(hosts.iter().filter_map(|(host, facts)| Some((*host, facts.users.get(user)?.to_string()))))?;
@@ -87,10 +89,10 @@ fn foreign_account(service: &Service, hosts: &[(&HostName, &Facts)]) -> Option<N
 }
 
 pub(super) fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-    let of = |service: &Service| {
+    let mismatch_note = |service: &Service| {
         let name = paths::account(service, service.run.as_ref()?)?;
         let free = candidates(&name).next()?;
         Some(mismatch(service, differing_readings(reports, &leaf(&service.name), ACCOUNT)?, free))
     };
-    cluster.services.iter().filter_map(of).collect()
+    cluster.services.iter().filter_map(mismatch_note).collect()
 }

@@ -16,11 +16,11 @@ use crate::shared::services::{self, with_health_check};
 pub fn in_file(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
     let (facts, mut kinds) = (Facts::default(), BTreeSet::new());
     // Check only one of the hosts with the same roles and services; there may be thousands.
-    let mut differ = cluster.hosts.iter().filter(|host| {
+    let mut representatives = cluster.hosts.iter().filter(|host| {
         let services: Vec<_> = with_health_check(cluster, host).map(|service| service.name.clone()).collect();
         !services.is_empty() && kinds.insert((services, host.roles.clone()))
     });
-    differ.find_map(|host| Some((host, on_host(catalog, HostFacts { cluster, host, facts: &facts })?)))
+    representatives.find_map(|host| Some((host, on_host(catalog, HostFacts { cluster, host, facts: &facts })?)))
 }
 
 /// The first port, unit or file that is used twice, or a version that cannot work with the database.
@@ -48,7 +48,7 @@ pub(super) fn on_host(catalog: Catalog, at: HostFacts<'_>) -> Option<Note> {
             }
             _ => None,
         });
-        taken.extend(ports.chain(units).chain(files).map(|what| (what, component.id().to_owned())));
+        taken.extend(ports.chain(units).chain(files).map(|item| (item, component.id().to_owned())));
     }
     with_health_check(cluster, host).find_map(|service| {
         let files = service
@@ -58,9 +58,9 @@ pub(super) fn on_host(catalog: Catalog, at: HostFacts<'_>) -> Option<Note> {
             .chain(uploads::paths(at.facts, service));
         let ports = service.all_ports().map(|port| format!("tcp/{port}"));
         let mut wanted = ports.chain(services::unit(service)).chain(files.map(|path| path.display().to_string()));
-        wanted.find_map(|what| {
-            let other = taken.insert(what.clone(), service.name.clone())?;
-            Some(Note::new("service-clash").with("service", &service.name).with("other", other).with("what", what))
+        wanted.find_map(|item| {
+            let other = taken.insert(item.clone(), service.name.clone())?;
+            Some(Note::new("service-clash").with("service", &service.name).with("other", other).with("what", item))
         })
     })
 }
@@ -68,7 +68,7 @@ pub(super) fn on_host(catalog: Catalog, at: HostFacts<'_>) -> Option<Note> {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn an_image_without_strict_enforcing_is_refused_over_galera() {
+    fn a_rancher_image_before_1_6_11_is_refused_with_galera() {
         let refused = |image: &str| {
             let run = format!("run: {{ image: '{image}@sha256:{}' }}", "0".repeat(64));
             let more = format!(

@@ -7,7 +7,7 @@ use wire::{FactQuery, Note, Resource};
 use super::paths::{environment_files, on_host};
 use crate::component::HostFacts;
 
-/// Both binary and package names. Only crun leaves containers in the unit's cgroup.
+/// These are the names of both the binaries and the packages. Only crun leaves containers in the unit's cgroup.
 const PODMAN: [&str; 2] = ["crun", "podman"];
 pub(super) const DOCKER_UNIT: &str = "docker.service";
 
@@ -24,15 +24,15 @@ pub(super) fn queries(runtime: Runtime) -> Vec<FactQuery> {
 
 /// The packages to install. A host without a package source may already have the binaries.
 pub(super) fn packages(at: HostFacts<'_>, runtime: Runtime) -> impl Iterator<Item = Resource> {
-    let lacks = move |name: &&str| runtime == Runtime::Podman && at.fact(&installed(name)) != Some(&true);
-    PODMAN.into_iter().filter(lacks).map(Resource::package)
+    let is_missing = move |name: &&str| runtime == Runtime::Podman && at.fact(&installed(name)) != Some(&true);
+    PODMAN.into_iter().filter(is_missing).map(Resource::package)
 }
 
 /// Quorate never installs Docker: it rewrites the host's packet filter, and platforms need specific versions.
 pub(super) fn missing_runtime(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     service.run.as_ref()?.runtime().filter(|runtime| *runtime == Runtime::Docker)?;
-    let there = at.fact(&query::unit(DOCKER_UNIT)).is_some_and(|unit| unit.exists);
-    (!there).then(|| Note::new("service-no-docker").with("service", &service.name))
+    let exists = at.fact(&query::unit(DOCKER_UNIT)).is_some_and(|unit| unit.exists);
+    (!exists).then(|| Note::new("service-no-docker").with("service", &service.name))
 }
 
 pub(super) fn name(server: &str) -> String {
@@ -49,27 +49,27 @@ pub(super) fn command(at: HostFacts<'_>, name: &str, run: &Run, runtime: Runtime
         Runtime::Docker => "docker run --rm --network=host",
     };
     let confined = ["--log-driver=none", "--cap-drop=MKNOD", "--security-opt=no-new-privileges"];
-    let mut words: Vec<String> = start.split(' ').chain(confined).map(str::to_owned).collect();
-    words.push(format!("--name={}", self::name(name)));
-    words.extend(environment_files(name).map(|path| format!("--env-file={path}")));
+    let mut args: Vec<String> = start.split(' ').chain(confined).map(str::to_owned).collect();
+    args.push(format!("--name={}", self::name(name)));
+    args.extend(environment_files(name).map(|path| format!("--env-file={path}")));
     let zone = run.time_zone.as_deref();
     match runtime {
-        Runtime::Podman => words.push(format!("--tz={}", zone.unwrap_or("local"))),
+        Runtime::Podman => args.push(format!("--tz={}", zone.unwrap_or("local"))),
         Runtime::Docker => {
             // Java uses the zone's name, and the C library needs its file. Rancher 1.6's Docker has no `--mount`.
             let file = zone.map_or_else(|| "/etc/localtime".to_owned(), |zone| format!("/usr/share/zoneinfo/{zone}"));
-            words.push(format!("--volume={file}:{file}:ro"));
-            words.extend(zone.map(|zone| format!("--env=TZ={zone}")));
-            words.extend(run.memory_mib.map(|mib| format!("--memory={mib}m")));
+            args.push(format!("--volume={file}:{file}:ro"));
+            args.extend(zone.map(|zone| format!("--env=TZ={zone}")));
+            args.extend(run.memory_mib.map(|mib| format!("--memory={mib}m")));
         }
     }
-    words.extend(run.entrypoint.iter().map(|program| format!("--entrypoint={program}")));
-    words.extend(run.user.iter().map(|user| format!("--user={user}")));
-    words.extend(volumes.iter().map(|volume| format!("--volume={volume}")));
-    // SELinux lets a container read only files that are labelled for containers. Volumes are the operator's to label.
+    args.extend(run.entrypoint.iter().map(|program| format!("--entrypoint={program}")));
+    args.extend(run.user.iter().map(|user| format!("--user={user}")));
+    args.extend(volumes.iter().map(|volume| format!("--volume={volume}")));
+    // SELinux lets a container read only files that are labelled for containers. The operator must label volumes.
     let options = if matches!(at.facts.selinux.as_str(), "enforcing" | "permissive") { "ro,z" } else { "ro" };
-    words.extend(
+    args.extend(
         run.file_paths().map(|path| format!("--volume={}:{path}:{options}", on_host(name, run, path).display())),
     );
-    words
+    args
 }

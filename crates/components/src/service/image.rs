@@ -34,14 +34,14 @@ fn root(at: HostFacts<'_>, service: &Service, image: &Image) -> Option<&'static 
     (!packages.is_empty() && packages.iter().all(|name| image.of_services.contains(name))).then_some(SERVICES_ROOT)
 }
 
-/// Why a host's services cannot use this image: a package comes from the image or from the package source, not both.
+/// Refuses an image if a service would need packages from both the image and the package source.
 pub(super) fn refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
     let (inside, outside): (Vec<_>, Vec<_>) =
         with_health_check(at.cluster, at.host).partition(|service| root(at, service, image).is_some());
     outside.into_iter().find_map(|service| {
-        let (has, lacks): (Vec<_>, Vec<_>) =
+        let (present, missing): (Vec<_>, Vec<_>) =
             image_packages(service).iter().partition(|name| image.of_services.contains(*name));
-        if let Some(name) = lacks.first().filter(|_| !has.is_empty()) {
+        if let Some(name) = missing.first().filter(|_| !present.is_empty()) {
             return Some(Note::new("engines-lack").with("package", name));
         }
         let both = service
@@ -55,13 +55,13 @@ pub(super) fn refusal(at: HostFacts<'_>, image: &Image) -> Option<Note> {
 }
 
 /// A server's resources, from the image if that has its packages.
-pub(super) fn desired(at: HostFacts<'_>, of: Values<'_>, image: &Image, packages: &[Package]) -> Vec<Resource> {
-    let resources = server::desired(at, of);
-    let Some(root) = root(at, of.service, image) else { return resources };
+pub(super) fn desired(at: HostFacts<'_>, instance: Values<'_>, image: &Image, packages: &[Package]) -> Vec<Resource> {
+    let resources = server::desired(at, instance);
+    let Some(root) = root(at, instance.service, image) else { return resources };
     let mut resources = images::packages_from_image(resources, image, packages);
     let root = directory(&image.digest).join(root);
-    for unit in std::iter::once(of).chain(of.on_spare_port()).filter_map(server::unit_of) {
-        images::bind_usr(&mut resources, at, &root, &unit, is_packaged(of.service));
+    for unit in std::iter::once(instance).chain(instance.on_spare_port()).filter_map(server::unit_of) {
+        images::bind_usr(&mut resources, at, &root, &unit, is_packaged(instance.service));
     }
     resources
 }

@@ -1,5 +1,5 @@
 //! The cluster file's services. Those with `run` are deployed one host at a time, and rolled back if a version fails.
-//! The others are probed if they have a health check, and always count in the rules.
+//! The others are probed if they have a health check, and are always part of the availability rules.
 
 mod accounts;
 pub(crate) mod clashes;
@@ -42,7 +42,7 @@ const UNMANAGED_DRAIN_S: u32 = 10;
 pub struct Services(pub Catalog);
 declare_component!(Services, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
-/// The unit that a run starts and restarts for a leaf, if that is a service's.
+/// The enabled unit of the service with this rule leaf; `None` for other leaves.
 pub fn unit(cluster: &Cluster, part: &str) -> Option<String> {
     let name = part.strip_prefix(ID)?.strip_prefix('/')?;
     cluster.services.iter().find(|service| service.name == name).and_then(services::enabled)
@@ -68,11 +68,11 @@ pub fn routes_cut_off<'s, 'r>(service: &'s Service, reports: &'r Reports) -> Vec
     let leaf = leaf(&service.name);
     let idle = |r: &ProbeReport| [AWAITED, STANDBY].iter().any(|reading| r.readings.contains_key(*reading));
     let works = reports.values().flatten().any(|r| r.component == leaf && r.ok && !idle(r));
-    let lacking = |route: usize| {
+    let cut_off_gateways = |route: usize| {
         let lacks = |reports: &[ProbeReport]| works && reports.iter().any(|r| proxy::lacks_servers(r, service, route));
         reports.iter().filter(|(_, reports)| lacks(reports)).map(|(host, _)| host).collect()
     };
-    service.routes.iter().zip(1..).map(|(route, n)| (route, lacking(n))).collect()
+    service.routes.iter().zip(1..).map(|(route, n)| (route, cut_off_gateways(n))).collect()
 }
 
 /// A service on this host whose memory is limited.
@@ -86,12 +86,12 @@ fn zone_files<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = 
     zones.filter(|zone| needs_file(zone)).map(|zone| (zone, query::exists(format!("{ZONEINFO}/{zone}"))))
 }
 
-/// The resources of all services on a host; `of_server` returns those of one server.
-fn resources(at: HostFacts<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec<Resource> {
+/// The resources of all services on a host; `server_resources` returns those of one server.
+fn resources(at: HostFacts<'_>, server_resources: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec<Resource> {
     let HostFacts { cluster, host, .. } = at;
     let mut resources = Vec::new();
     for service in with_health_check(cluster, host) {
-        let wanted = of_server(Values::new(cluster, host, service));
+        let wanted = server_resources(Values::new(cluster, host, service));
         for resource in std::iter::once(directory(DIRECTORY, "root", "root", 0o755)).chain(wanted) {
             if !resources.contains(&resource) {
                 resources.push(resource);
@@ -120,7 +120,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     packages: &[ganesha::GLUSTER.package],
     order: Order {
         after: &[ids::NAMES, ids::AGENT, MOUNT],
-        // Their endpoints must be reachable, and a former service on the same port must be removed.
+        // The endpoints that services use must be reachable, and a former service on the same port must be removed.
         after_everywhere: &[ids::VIP, ids::LEFTOVERS, ids::FENCE],
         needs_bundle: true,
         ..Order::ANY
@@ -144,38 +144,38 @@ impl Component for Services {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        let of = |service: &Service| {
+        let service_queries = |service: &Service| {
             let spec = FactQuery::File(spec_file(&service.name));
             match &service.run {
                 Some(run) => {
-                    let of = Values::new(cluster, host, service);
-                    let servers = std::iter::once(of).chain(of.on_spare_port());
+                    let instance = Values::new(cluster, host, service);
+                    let servers = std::iter::once(instance).chain(instance.on_spare_port());
                     let own = std::iter::once(spec)
-                        .chain(servers.map(|of| uploads::index_query(&of.name()).into()))
+                        .chain(servers.map(|instance| uploads::index_query(&instance.name()).into()))
                         .chain(lease_controller::queries(service))
                         .chain(time_zone::depends_on_host(service).then_some(FactQuery::TimeZone))
                         .chain(service.is_export().then(|| ganesha::GLUSTER.installed().into()));
                     own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
                 }
                 None => {
-                    let of = Values::new(cluster, host, service);
+                    let instance = Values::new(cluster, host, service);
                     vec![FactQuery::ServiceCheck {
                         name: service.name.clone(),
-                        check: health::check(of),
-                        published: server::published(of),
+                        check: health::check(instance),
+                        published: server::published(instance),
                     }]
                 }
             }
         };
-        with_health_check(cluster, host).flat_map(of).collect()
+        with_health_check(cluster, host).flat_map(service_queries).collect()
     }
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
-        resources(at, |of| server::desired(at, of))
+        resources(at, |instance| server::desired(at, instance))
     }
 
     fn desired_in_image(&self, at: HostFacts<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
-        Some(resources(at, |of| image::desired(at, of, image, packages)))
+        Some(resources(at, |instance| image::desired(at, instance, image, packages)))
     }
 
     fn agreement(&self, view: ClusterFacts<'_>) -> Agreement {
@@ -200,14 +200,14 @@ impl Component for Services {
     }
 
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        let of = |service: &Service| {
+        let service_ports = |service: &Service| {
             let caller =
                 if service.routes.is_empty() || service.vip.is_some() { Caller::Clients } else { Caller::Peers };
             let kind = if service.run.is_some() { Port::Tcp } else { Port::Theirs };
             let volfile = service.is_export().then_some(Port::Tcp(wire::singleton::export::VOLFILE_PORT, Caller::Host));
             service.all_ports().map(|port| kind(port, caller)).chain(volfile).collect::<Vec<_>>()
         };
-        with_health_check(cluster, host).flat_map(of).collect()
+        with_health_check(cluster, host).flat_map(service_ports).collect()
     }
 }
 
@@ -221,12 +221,12 @@ impl Preflight for Services {
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        let lacks = memory_limited_service(at.cluster, at.host)
+        let missing_controllers = memory_limited_service(at.cluster, at.host)
             .and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
         let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&false));
         let zones =
             zones.map(|(zone, _)| Note::new("preflight-zone-missing").with("zone", zone).with("host", &at.host.name));
-        lacks
+        missing_controllers
             .into_iter()
             .chain(zones)
             .chain(prerequisites::missing(at))
@@ -254,7 +254,7 @@ impl Membership for Services {
             let first = |service: &Service| earlier.clone().find(|other| service.hosts().contains(other)).cloned();
             let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
             let login = values::login(cluster).filter(|_| new && runs().any(Service::uses_database));
-            let obstacle = |at| {
+            let refusal = |at| {
                 clashes::on_host(self.0, at).or_else(|| runs().find_map(|s| uploads::unavailable(at, s))).or_else(
                     || {
                         runs().find_map(|s| {
@@ -263,19 +263,19 @@ impl Membership for Services {
                     },
                 )
             };
-            match view.facts.get(&host.name).and_then(|facts| obstacle(HostFacts { cluster, host, facts })) {
+            match view.facts.get(&host.name).and_then(|facts| refusal(HostFacts { cluster, host, facts })) {
                 Some(note) => Start::Refused(note),
                 None if after.is_empty() && login.is_none() => Start::Plain,
                 None => Start::With { flags: login.into_iter().collect(), after },
             }
         };
         let hosts = self.hosts(cluster).into_iter().filter(|host| with_health_check(cluster, host).next().is_some());
-        let held = |host| {
+        let active_singletons = |host| {
             with_health_check(cluster, host).filter(move |service| lease_controller::may_run_on(view, host, service))
         };
-        let first = hosts
-            .clone()
-            .flat_map(|host| held(host).map(|s| (host.name.clone(), wire::singleton::lease_controller_unit(&s.name))));
+        let first = hosts.clone().flat_map(|host| {
+            active_singletons(host).map(|s| (host.name.clone(), wire::singleton::lease_controller_unit(&s.name)))
+        });
         let first = first.collect();
         MembershipPlan {
             starts: hosts.map(|host| (host.name.clone(), start(host))).collect(),
@@ -314,7 +314,7 @@ impl FailureModel for Services {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let rule = |service: &model::Service| match &service.place {
             ServicePlace::Hosts { hosts, needs } => {
-                // Each service fails by itself, so each has leaves of its own.
+                // Each service fails independently, so each has leaves of its own.
                 let leaf = leaf(&service.name);
                 let serves = |host| match service.uses_storage() {
                     true => Rule::All(vec![Rule::up(&leaf, host), Rule::up(MOUNT, host)]),
@@ -336,14 +336,14 @@ impl FailureModel for Services {
     }
 
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
-        let ways = cluster.routes().filter_map(|(s, route)| {
+        let endpoints = cluster.routes().filter_map(|(s, route)| {
             Some((s.capability, self.0.endpoint_capability(cluster.endpoint(&route.endpoint)?)))
         });
         let data = cluster.services.iter().filter(|s| s.uses_database()).map(|s| (s.capability, Capability::Database));
         let files = cluster.services.iter().filter(|s| s.uses_storage()).map(|s| (s.capability, Capability::Storage));
         let lease =
             cluster.services.iter().filter(|s| s.is_singleton()).map(|s| (s.capability, Capability::Coordination));
-        ways.chain(data).chain(files).chain(lease).collect()
+        endpoints.chain(data).chain(files).chain(lease).collect()
     }
 
     fn failure_modes(&self, cluster: &Cluster, host: &Host, part: &str) -> Vec<Fault> {
@@ -365,7 +365,8 @@ impl Monitoring for Services {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // A unit has started only when its check has passed, and another service on the host is not this step's fault.
+        // A unit has started only when its check has passed, and a failure of another service on the host must not fail
+        // this step.
         vec![]
     }
 
@@ -376,32 +377,35 @@ impl Monitoring for Services {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         // Standbys pass their probes, so counting members does not show that none of them serves.
         let expression = "max by (component) (quorate_service_active) == 0".to_owned();
-        let watch = AlertRule { name: "inactive", expression, hold_s: 60, critical: true };
-        cluster.services.iter().any(Service::is_singleton).then_some(watch).into_iter().collect()
+        let rule = AlertRule { name: "inactive", expression, hold_s: 60, critical: true };
+        cluster.services.iter().any(Service::is_singleton).then_some(rule).into_iter().collect()
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        let of = |service: &Service| {
+        let not_installed = |service: &Service| {
             let (not_yet, installed) = awaited_hosts(service, reports);
             let note = Note::new("service-not-yet").with("service", &service.name).with("part", leaf(&service.name));
             not_yet.into_iter().filter(move |_| installed).map(move |host| (host.clone(), note.clone()))
         };
         let cut_off = |service: &Service| {
-            let lacking: BTreeSet<_> =
+            let gateways: BTreeSet<_> =
                 routes_cut_off(service, reports).into_iter().flat_map(|(_, hosts)| hosts).collect();
             let note =
                 Note::new("service-not-reached").with("service", &service.name).with("part", leaf(&service.name));
-            lacking.into_iter().map(|host| (host.clone(), note.clone())).collect::<Vec<_>>()
+            gateways.into_iter().map(|host| (host.clone(), note.clone())).collect::<Vec<_>>()
         };
-        cluster.services.iter().flat_map(|service| of(service).chain(cut_off(service))).collect()
+        cluster.services.iter().flat_map(|service| not_installed(service).chain(cut_off(service))).collect()
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-        let nowhere =
+        let is_not_installed =
             |service: &&Service| matches!(awaited_hosts(service, reports), (hosts, false) if !hosts.is_empty());
-        let awaited =
-            cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name));
-        let place = |s: &Service| {
+        let awaited = cluster
+            .services
+            .iter()
+            .filter(is_not_installed)
+            .map(|s| Note::new("service-awaited").with("service", &s.name));
+        let active_host_note = |s: &Service| {
             Some(
                 Note::new("once-runs-on")
                     .with("service", &s.name)
@@ -409,7 +413,7 @@ impl Monitoring for Services {
             )
         };
         awaited
-            .chain(cluster.services.iter().filter(|s| s.is_singleton()).filter_map(place))
+            .chain(cluster.services.iter().filter(|s| s.is_singleton()).filter_map(active_host_note))
             .chain(accounts::remarks(cluster, reports))
             .collect()
     }

@@ -21,11 +21,11 @@ fn packages(service: &Service) -> Vec<String> {
 fn programs<'s>(cluster: &Cluster, host: &Host, service: &'s Service) -> (Vec<String>, Option<&'s String>) {
     let Some(run) = &service.run else { return (vec![], None) };
     let (command, unit) = match &run.program {
-        Program::Command(words) => (words.first().map(|word| Values::new(cluster, host, service).text(word)), None),
+        Program::Command(args) => (args.first().map(|arg| Values::new(cluster, host, service).text(arg)), None),
         Program::Unit(unit) => (None, Some(unit)),
         Program::Image { .. } | Program::Export { .. } => return (vec![], None),
     };
-    let health = if let Some(Health::Command(words)) = &service.health { words.first().cloned() } else { None };
+    let health = if let Some(Health::Command(args)) = &service.health { args.first().cloned() } else { None };
     let is_deployed = |path: &String| {
         let mut mounts = cluster.storage.iter().flat_map(Storage::mounts);
         run.file_paths().any(|file| Path::new(path).starts_with(file))

@@ -1,4 +1,4 @@
-//! One server of a service: its files and its unit, whichever way it is run.
+//! One server of a service: its files and its unit, for every kind of program.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -19,40 +19,47 @@ use crate::storage::ganesha;
 const UNITS: &str = "/etc/systemd/system";
 
 /// The unit of the server or of its spare.
-pub(super) fn unit_of(of: Values<'_>) -> Option<String> {
-    if of.is_spare() { Some(wire::service::unit(&of.name())) } else { services::unit(of.service) }
+pub(super) fn unit_of(instance: Values<'_>) -> Option<String> {
+    if instance.is_spare() { Some(wire::service::unit(&instance.name())) } else { services::unit(instance.service) }
 }
 
-pub(super) fn published(of: Values<'_>) -> Vec<SocketAddr> {
-    let ports: std::collections::BTreeSet<_> = of.service.routes.iter().map(|route| of.port(route.port)).collect();
-    ports.into_iter().map(|port| SocketAddr::new(of.host.address, port)).collect()
+pub(super) fn published(instance: Values<'_>) -> Vec<SocketAddr> {
+    let ports: std::collections::BTreeSet<_> =
+        instance.service.routes.iter().map(|route| instance.port(route.port)).collect();
+    ports.into_iter().map(|port| SocketAddr::new(instance.host.address, port)).collect()
 }
 
 /// All resources except the units' state.
-pub(super) fn desired(at: HostFacts<'_>, of: Values<'_>) -> Vec<Resource> {
-    let restart: Vec<_> = services::enabled(of.service)
+pub(super) fn desired(at: HostFacts<'_>, instance: Values<'_>) -> Vec<Resource> {
+    let restart: Vec<_> = services::enabled(instance.service)
         .into_iter()
         .map(|unit| UnitTrigger { unit, effect: UnitEffect::Restart })
         .collect();
-    let mut resources = of.service.run.as_ref().map(|run| prerequisites(at, of.service, run)).unwrap_or_default();
-    resources.extend(server(at, of, &restart));
-    if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(services::unit(of.service)) {
-        resources.push(lease_controller::unit(of.service, run, &unit, &restart));
+    let mut resources =
+        instance.service.run.as_ref().map(|run| prerequisites(at, instance.service, run)).unwrap_or_default();
+    resources.extend(server(at, instance, &restart));
+    if let Some((run, unit)) =
+        instance.service.run.as_ref().filter(|run| run.once).zip(services::unit(instance.service))
+    {
+        resources.push(lease_controller::unit(instance.service, run, &unit, &restart));
     }
     // The spare server restarts for each replacement, so its files trigger no restart.
-    resources.extend(of.on_spare_port().into_iter().flat_map(|beside| server(at, beside, &[])));
+    resources.extend(instance.on_spare_port().into_iter().flat_map(|spare| server(at, spare, &[])));
     resources
 }
 
-fn server(at: HostFacts<'_>, of: Values<'_>, restart: &[UnitTrigger]) -> Vec<Resource> {
-    let (service, name) = (of.service, &of.name());
+fn server(at: HostFacts<'_>, instance: Values<'_>, restart: &[UnitTrigger]) -> Vec<Resource> {
+    let (service, name) = (instance.service, &instance.name());
     let files = service.run.iter().flat_map(|run| run.files.keys().map(move |path| on_host(name, run, path)));
     let spec = Spec {
-        unit: unit_of(of),
-        check: health::check(of),
-        published: published(of),
+        unit: unit_of(instance),
+        check: health::check(instance),
+        published: published(instance),
         start_s: service.run.as_ref().map_or(0, |run| run.start_s),
-        database: values::database(of.cluster).filter(|_| service.uses_database()).as_ref().map(values::authority),
+        database: values::database(instance.cluster)
+            .filter(|_| service.uses_database())
+            .as_ref()
+            .map(values::authority),
         files: files.collect(),
         docker: (service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker)).then(|| container::name(name)),
         once: service.is_singleton(),
@@ -60,14 +67,14 @@ fn server(at: HostFacts<'_>, of: Values<'_>, restart: &[UnitTrigger]) -> Vec<Res
     let mut resources = Vec::new();
     if let (Some(run), Some(unit)) = (&service.run, &spec.unit) {
         resources.push(directory(&format!("{DIRECTORY}/{name}"), "root", "root", 0o700));
-        if has_own_files(of, run) {
+        if has_own_files(instance, run) {
             resources.extend(uploads::desired(at.facts, service, run, name, restart));
         }
-        resources.extend(self::files(of, run, restart));
+        resources.extend(self::files(instance, run, restart));
         if let Program::Export { clients } = &run.program {
-            resources.extend(ganesha::files(of.cluster, of.host, service, clients, restart));
+            resources.extend(ganesha::files(instance.cluster, instance.host, service, clients, restart));
         }
-        resources.extend(units(at, of, run, unit, restart));
+        resources.extend(units(at, instance, run, unit, restart));
     }
     resources.push(plain_file(&spec_file(name).to_string_lossy(), agent_config::text(&spec), restart.to_vec()));
     resources
@@ -85,17 +92,17 @@ fn prerequisites(at: HostFacts<'_>, service: &Service, run: &Run) -> Vec<Resourc
     resources
 }
 
-/// Outside of containers, both versions read the same files.
-fn has_own_files(of: Values<'_>, run: &Run) -> bool {
-    run.runtime().is_some() || !of.is_spare()
+/// Without containers, the main and the spare server share their files.
+fn has_own_files(instance: Values<'_>, run: &Run) -> bool {
+    run.runtime().is_some() || !instance.is_spare()
 }
 
 /// All of a service's files count as secret: the host's copy may contain secrets even if the desired content does not.
-fn files(of: Values<'_>, run: &Run, restart: &[UnitTrigger]) -> Vec<Resource> {
+fn files(instance: Values<'_>, run: &Run, restart: &[UnitTrigger]) -> Vec<Resource> {
     let file = |path: PathBuf, (owner, group, mode): (&str, &str, u32), mut pieces: Vec<SecretPiece>| {
         // Even an empty file needs a piece.
         pieces.push(SecretPiece::Text(String::new()));
-        let (owner, group, secret) = (owner.to_owned(), group.to_owned(), of.service.secret("*"));
+        let (owner, group, secret) = (owner.to_owned(), group.to_owned(), instance.service.secret("*"));
         Resource::SecretFile {
             path,
             owner,
@@ -115,18 +122,24 @@ fn files(of: Values<'_>, run: &Run, restart: &[UnitTrigger]) -> Vec<Resource> {
     for (name, value) in &run.env {
         if value.variables().any(model::Variable::is_secret) {
             secrets.push(SecretPiece::Text(format!("{name}={quote}")));
-            secrets.extend(of.pieces(value, escape));
+            secrets.extend(instance.pieces(value, escape));
             secrets.push(SecretPiece::Text(format!("{quote}\n")));
         } else {
-            plain += &format!("{name}={quote}{}{quote}\n", escape.of(&of.text(value)));
+            plain += &format!("{name}={quote}{}{quote}\n", escape.of(&instance.text(value)));
         }
     }
-    let [shown, hidden] = environment_files(&of.name());
-    let mut resources =
-        vec![plain_file(&shown, plain, restart.to_vec()), file(hidden.into(), ("root", "root", 0o600), secrets)];
-    for (path, text) in run.files.iter().filter(|_| has_own_files(of, run)) {
-        let (owner, group, mode) = readers(of.service, run, text.variables().any(model::Variable::is_secret));
-        resources.push(file(on_host(&of.name(), run, path), (&owner, &group, mode), of.pieces(text, Escape::None)));
+    let [plain_env_file, secret_env_file] = environment_files(&instance.name());
+    let mut resources = vec![
+        plain_file(&plain_env_file, plain, restart.to_vec()),
+        file(secret_env_file.into(), ("root", "root", 0o600), secrets),
+    ];
+    for (path, text) in run.files.iter().filter(|_| has_own_files(instance, run)) {
+        let (owner, group, mode) = readers(instance.service, run, text.variables().any(model::Variable::is_secret));
+        resources.push(file(
+            on_host(&instance.name(), run, path),
+            (&owner, &group, mode),
+            instance.pieces(text, Escape::None),
+        ));
     }
     resources
 }
@@ -144,20 +157,21 @@ fn quote_word(text: &str) -> String {
     format!("\"{}\"", text.chars().map(escape).collect::<String>())
 }
 
-fn command(at: HostFacts<'_>, of: Values<'_>, run: &Run) -> Vec<String> {
-    let texts = |words: &[model::Template]| words.iter().map(|word| of.text(word)).collect();
+fn command(at: HostFacts<'_>, instance: Values<'_>, run: &Run) -> Vec<String> {
+    let texts = |templates: &[model::Template]| templates.iter().map(|template| instance.text(template)).collect();
     match &run.program {
         Program::Unit(_) => vec![],
-        Program::Command(words) => texts(words),
-        Program::Export { .. } => ganesha::command(of.cluster, of.host, of.service),
+        Program::Command(templates) => texts(templates),
+        Program::Export { .. } => ganesha::command(instance.cluster, instance.host, instance.service),
         Program::Image { reference, args, volumes, runtime, .. } => {
-            [container::command(at, &of.name(), run, *runtime, volumes), vec![reference.clone()], texts(args)].concat()
+            [container::command(at, &instance.name(), run, *runtime, volumes), vec![reference.clone()], texts(args)]
+                .concat()
         }
     }
 }
 
-fn units(at: HostFacts<'_>, of: Values<'_>, run: &Run, unit: &str, restart: &[UnitTrigger]) -> Vec<Resource> {
-    let (service, name) = (of.service, of.name());
+fn units(at: HostFacts<'_>, instance: Values<'_>, run: &Run, unit: &str, restart: &[UnitTrigger]) -> Vec<Resource> {
+    let (service, name) = (instance.service, instance.name());
     let drain = format!("quorate-drain-{name}.service");
     let (kind, volumes) = match &run.program {
         Program::Image { volumes, .. } => {
@@ -166,19 +180,19 @@ fn units(at: HostFacts<'_>, of: Values<'_>, run: &Run, unit: &str, restart: &[Un
         Program::Unit(_) => ("unit", vec![]),
         Program::Command(_) | Program::Export { .. } => ("command", vec![]),
     };
-    let published: Vec<_> = service.routes.iter().map(|route| of.port(route.port)).collect();
+    let published: Vec<_> = service.routes.iter().map(|route| instance.port(route.port)).collect();
     let values = context! {
         name => name.as_str(), service => service.name.as_str(), container => container::name(&name), kind, unit, drain => drain.as_str(), volumes, published, program => wire::PROGRAM,
         agent => units::AGENT, environment => environment_files(&name).to_vec(), memory => run.memory_mib,
-        command => command(at, of, run).iter().map(|text| quote_word(text)).collect::<Vec<_>>().join(" "),
+        command => command(at, instance, run).iter().map(|text| quote_word(text)).collect::<Vec<_>>().join(" "),
         user => account(service, run).or(run.user.clone()), zone => run.time_zone.as_deref(),
-        privileged_port => service.ports.iter().any(|port| of.port(*port) < 1024), start_s => run.start_s, drain_s => run.drain_s,
-        names => of.names(run), owner => run.user.as_deref().filter(|user| user.bytes().all(|b| b.is_ascii_digit() || b == b':')),
+        privileged_port => service.ports.iter().any(|port| instance.port(*port) < 1024), start_s => run.start_s, drain_s => run.drain_s,
+        names => instance.names(run), owner => run.user.as_deref().filter(|user| user.bytes().all(|b| b.is_ascii_digit() || b == b':')),
         mount => run.storage.then_some(wire::storage::MOUNT_UNIT),
         docker => (run.runtime() == Some(Runtime::Docker)).then_some(container::DOCKER_UNIT),
         permit => run.once.then(|| wire::singleton::permit(&name).display().to_string()),
         pid => service.is_export().then_some(wire::singleton::export::PID),
-        beside => of.is_spare().then(|| format!("{RUNTIME}/{name}.json")),
+        beside => instance.is_spare().then(|| format!("{RUNTIME}/{name}.json")),
     };
     let mut resources =
         vec![plain_file(&format!("{UNITS}/{drain}"), render(include_str!("drain.service.j2"), values.clone()), vec![])];

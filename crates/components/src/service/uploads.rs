@@ -1,8 +1,9 @@
 //! The copies of a service's local files and directories on one host.
 //!
-//! Each host has an index of its copies, which is replaced and rolled back with them. The index shows which files have
-//! left a source, and stands in for a source that is missing on the operator's machine. So the cluster state holds
-//! neither contents nor digests, and an operator without the sources never retries a version that was rolled back.
+//! Each host has an index of its copies, which is replaced and rolled back with them. The index shows which files were
+//! removed from a source, and substitutes for a source that is missing on the operator's machine. So the cluster state
+//! holds neither contents nor digests, and an operator without the sources never retries a version that was rolled
+//! back.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -37,12 +38,13 @@ fn index(facts: &Facts, server: &str) -> Option<Index> {
     parse(facts.get(&index_query(server))?.as_deref()?)
 }
 
-/// The version of one source that a host has, by its answer to [`index_query`].
+/// The deployed version of one source, from the host's answer to [`index_query`].
 pub fn deployed(facts: &Facts, service: &Service, target: &str) -> Option<Listing> {
     index(facts, &service.name)?.remove(&on_host(&service.name, service.run.as_ref()?, target))
 }
 
-/// The size and path of each file that a host has from the service's private sources, by its answer to [`index_query`].
+/// The size and path of each file that a host has from the service's private sources, from its answer to
+/// [`index_query`].
 pub fn private_files(facts: &Facts, service: &Service) -> Vec<(u64, PathBuf)> {
     let (Some(run), Some(index)) = (&service.run, index(facts, &service.name)) else { return vec![] };
     let mut files = Vec::new();
@@ -57,7 +59,7 @@ pub fn private_files(facts: &Facts, service: &Service) -> Vec<(u64, PathBuf)> {
     files
 }
 
-/// The version of one source that a host must have.
+/// The desired version of one source on a host.
 fn wanted(facts: &Facts, service: &Service, target: &str, source: &FileSource) -> Option<Listing> {
     match &source.contents {
         SourceContents::Local { listing, .. } => Some(listing.clone()),
@@ -82,7 +84,7 @@ pub(super) fn paths(facts: &Facts, service: &Service) -> BTreeSet<PathBuf> {
     service.run.iter().flat_map(|run| files(&wanted_index(facts, service, run, &service.name))).collect()
 }
 
-/// The index comes last, so that an interrupted step leaves the list of what must still be removed.
+/// The index comes last, so that after an interrupted step the old index still lists the files to remove.
 pub(super) fn desired(
     facts: &Facts,
     service: &Service,
@@ -95,8 +97,8 @@ pub(super) fn desired(
         Resource::Upload(Upload { path, entry, touches })
     };
     let (before, after) = (index(facts, server), wanted_index(facts, service, run, server));
-    let gone = &before.as_ref().map(files).unwrap_or_default() - &files(&after);
-    let mut resources: Vec<_> = gone.into_iter().map(|path| upload(path, Entry::Removed)).collect();
+    let removed = &before.as_ref().map(files).unwrap_or_default() - &files(&after);
+    let mut resources: Vec<_> = removed.into_iter().map(|path| upload(path, Entry::Removed)).collect();
     for (target, source) in &run.sources {
         let root = on_host(server, run, target);
         let (owner, group, mode) = readers(service, run, source.private);
@@ -107,7 +109,7 @@ pub(super) fn desired(
                 size: *size,
                 owner: owner.clone(),
                 group: group.clone(),
-                // Whoever can read it can execute it.
+                // Grant execute permission wherever read permission is granted.
                 mode: if *executable { mode | ((mode & 0o444) >> 2) } else { mode },
             }),
         };
@@ -139,7 +141,7 @@ pub(super) fn directories_in_use(facts: &Facts) -> Vec<String> {
     keys
 }
 
-/// Why a service cannot start on a host: neither this machine nor a reachable host has one of its sources.
+/// The refusal if neither this machine nor a reachable host has one of a service's sources.
 pub(super) fn unavailable(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     let mut sources = service.run.iter().flat_map(|run| &run.sources);
     let (_, source) = sources.find(|(target, source)| wanted(at.facts, service, target, source).is_none())?;

@@ -33,10 +33,12 @@ pub(super) fn authority((host, port): &(String, u16)) -> String {
 
 fn name_of(cluster: &Cluster, endpoint: &model::Endpoint) -> String {
     let address = addresses::address(cluster, endpoint);
-    let ours = || endpoint.names.first().cloned().unwrap_or_else(|| addresses::endpoint_name(cluster, &endpoint.name));
-    if address.parse::<std::net::IpAddr>().is_ok() { ours() } else { address }
+    let internal_name =
+        || endpoint.names.first().cloned().unwrap_or_else(|| addresses::endpoint_name(cluster, &endpoint.name));
+    if address.parse::<std::net::IpAddr>().is_ok() { internal_name() } else { address }
 }
 
+/// One server of a service on one host.
 #[derive(Clone, Copy)]
 pub(crate) struct Values<'a> {
     pub cluster: &'a Cluster,
@@ -65,7 +67,7 @@ impl<'a> Values<'a> {
         if self.is_spare() { wire::service::spare_name(&self.service.name) } else { self.service.name.clone() }
     }
 
-    /// Where this server listens for one of the service's ports.
+    /// The port on which this server listens in place of the service's `port`.
     pub fn port(self, port: u16) -> u16 {
         self.spare.unwrap_or(port)
     }

@@ -1,4 +1,4 @@
-//! The fence at each brick: it refuses a host that may still run a service whose lease it has lost.
+//! The fence at each brick: it blocks a host that may still run a service whose lease it has lost.
 
 use failover::singleton::Key;
 use minijinja::context;
@@ -44,7 +44,7 @@ impl Component for Fence {
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let unit = render(include_str!("fence.service.j2"), context! { program => wire::PROGRAM, brick => BRICK_UNIT });
-        // A reload restarts it, and the kernel keeps its rules meanwhile.
+        // A reload restarts the daemon, and the kernel keeps its rules meanwhile.
         let reload = vec![UnitTrigger { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
         let package = (at.fact(&nft_query()) != Some(&true)).then(|| Resource::package(packages::NFTABLES.name));
         let own = [
@@ -61,7 +61,8 @@ impl Membership for Fence {
         MembershipPlan::default()
     }
 
-    /// Only a host itself removes its `runs` key. Under a former name, the bricks would refuse its address for good.
+    /// Only a host itself removes its `runs` key. If the key kept a former name, the bricks would block the host's
+    /// address permanently.
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
         let singletons = view.cluster.services.iter().filter(|service| service.is_singleton());
         let prefixes: Vec<_> = singletons
@@ -77,7 +78,7 @@ impl Monitoring for Fence {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // It starts only if the kernel accepts its rules. An etcd outage must not fail this step.
+        // The unit starts only if the kernel accepts its rules. An etcd outage must not fail this step.
         probe("runs", ProbeKind::Unit { unit: FENCE_UNIT.to_owned() })
     }
 
@@ -90,7 +91,7 @@ impl Monitoring for Fence {
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let readings = reports.values().flatten().filter_map(|report| report.readings.get(FENCED));
         let mut fenced: Vec<_> =
-            readings.flat_map(|all| all.split(' ')).filter_map(|one| one.split_once('/')).collect();
+            readings.flat_map(|all| all.split(' ')).filter_map(|entry| entry.split_once('/')).collect();
         fenced.sort_unstable();
         fenced.dedup();
         let note =

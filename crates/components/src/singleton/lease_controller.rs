@@ -1,5 +1,5 @@
-//! The lease controller of a singleton service. It runs on each of its hosts, and alone starts and stops the server
-//! there.
+//! The lease controller of a singleton service. It runs on each of the service's hosts, and is the only process that
+//! starts and stops the server there.
 
 use minijinja::context;
 use model::{Cluster, Host, HostName, Program, Run, Service};
@@ -11,7 +11,7 @@ use crate::component::{ClusterFacts, HostFacts, Reports};
 use crate::shared::ids::service_leaf as leaf;
 use crate::shared::{plain_file, render};
 
-/// Seconds in addition to the drain time; a server has 30 to stop.
+/// The stop timeout in addition to the drain time. It covers the server's own stop timeout of 30 s.
 const STOP_TIMEOUT_S: u32 = 45;
 
 fn packaged_unit(service: &Service) -> Option<&String> {
@@ -64,7 +64,7 @@ pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[UnitTr
     plain_file(&format!("/etc/systemd/system/{}", lease_controller_unit(&service.name)), unit, restart.to_vec())
 }
 
-/// Refuses a packaged unit that runs without its lease controller: no etcd key tells the bricks about it.
+/// Refuses a packaged unit that runs without its lease controller: without its etcd key, the bricks cannot fence it.
 pub(crate) fn running_unit_refusal(at: HostFacts<'_>, service: &Service) -> Option<Note> {
     let unit = packaged_unit(service)?;
     let has_controller =

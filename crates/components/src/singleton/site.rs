@@ -1,4 +1,4 @@
-//! The configuration that fences and lease holders read.
+//! The configuration file of the fences and lease controllers.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::component::HostFacts;
 use crate::shared::{agent_config, credentials, links, placement};
 
-/// The configuration of fences and lease controllers. They reread it, so a change restarts nothing.
+/// The daemons reread this configuration, so a change restarts nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Site {
     pub host: String,

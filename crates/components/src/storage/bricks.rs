@@ -84,11 +84,12 @@ impl Component for Bricks {
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(volume) = at.cluster.glusterfs() else { return vec![] };
-        let touch = |unit: &str, effect| UnitTrigger { unit: unit.to_owned(), effect };
-        // A reload restarts the self-heal daemon, which clients do not notice. It must learn of a new brick exactly
-        // when no other brick may be restarted.
-        let (restart, reload) = (touch(BRICK_UNIT, UnitEffect::Restart), touch(HEAL_UNIT, UnitEffect::Reload));
-        let watch = touch(BRICK_WATCH_UNIT, UnitEffect::Reload);
+        let unit_trigger = |unit: &str, effect| UnitTrigger { unit: unit.to_owned(), effect };
+        // A reload restarts the self-heal daemon, which clients do not notice. The daemon must learn of a new brick
+        // even while no other brick may be restarted.
+        let (restart, reload) =
+            (unit_trigger(BRICK_UNIT, UnitEffect::Restart), unit_trigger(HEAL_UNIT, UnitEffect::Reload));
+        let watch = unit_trigger(BRICK_WATCH_UNIT, UnitEffect::Reload);
         let brick = context! {
             data => format!("{}/{DATA}", volume.directory), address => at.host.address.to_string(), certificate => CERTIFICATE,
             arbiter => volume.sets.iter().any(|set| set.arbiter.as_ref() == Some(&at.host.name)),
@@ -109,7 +110,7 @@ impl Component for Bricks {
         ]);
         let set = volume::brick_position(volume, &at.host.name).into_iter().flat_map(|(set, _)| set.bricks());
         let others = set.filter(|host| **host != at.host.name).filter_map(|host| volume::brick_position(volume, host));
-        resources.extend(others.map(|(_, place)| file(&alone(place), client(Client::Alone(place)), vec![])));
+        resources.extend(others.map(|(_, position)| file(&alone(position), client(Client::Alone(position)), vec![])));
         let values = context! {
             program => wire::PROGRAM, dir => BRICK_DIR, directory => volume.directory.as_str(), volume => VOLUME,
             brick => BRICK_UNIT, what => "brick", part_of => None::<&str>,
@@ -119,14 +120,14 @@ impl Component for Bricks {
             (reload, include_str!("quorate-brick-heal.service.j2")),
             (watch, include_str!("watch.service.j2")),
         ];
-        resources.extend(units.iter().map(|(touch, template)| {
+        resources.extend(units.iter().map(|(trigger, template)| {
             plain_file(
-                &format!("/etc/systemd/system/{}", touch.unit),
+                &format!("/etc/systemd/system/{}", trigger.unit),
                 render(template, values.clone()),
-                vec![touch.clone()],
+                vec![trigger.clone()],
             )
         }));
-        resources.extend(units.map(|(touch, _)| Resource::Unit { name: touch.unit, enabled: true, active: true }));
+        resources.extend(units.map(|(trigger, _)| Resource::Unit { name: trigger.unit, enabled: true, active: true }));
         resources
     }
 
@@ -152,7 +153,7 @@ impl Membership for Bricks {
     }
 
     fn liveness_probe(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
-        // Peers would heal it instead of its successor, because both have the same position in the volume.
+        // Peers would heal the lost host instead of its successor, because both have the same position in the volume.
         Some(listener_probe(lost))
     }
 }
@@ -188,7 +189,7 @@ impl Monitoring for Bricks {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        // Healing takes as long as there are files, and the guard waits for it.
+        // Healing can take very long, so the guard waits for it instead.
         vec![listener_probe(host)]
     }
 
@@ -207,17 +208,17 @@ impl Monitoring for Bricks {
     }
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        let of = |(host, own): (&HostName, &Vec<ProbeReport>)| {
+        let brick_fault = |(host, own): (&HostName, &Vec<ProbeReport>)| {
             // A failed brick reports its own fault.
             own.iter().any(|r| r.component == ID).then_some(())?;
             own.iter().filter(|r| r.component == ID).all(|r| r.ok).then_some(())?;
-            let names = |r: &ProbeReport| r.list(BEHIND).any(|h| h == host.as_str());
-            let told_by = |component: &'static str| {
+            let lists_host = |r: &ProbeReport| r.list(BEHIND).any(|h| h == host.as_str());
+            let reported_by = |component: &'static str| {
                 let all = reports.iter().flat_map(|(other, reports)| reports.iter().map(move |r| (other, r)));
-                all.filter(move |(_, r)| r.component == component && names(r))
+                all.filter(move |(_, r)| r.component == component && lists_host(r))
             };
-            let cut_off: Vec<_> = told_by(MOUNT).map(|(other, _)| other.as_str()).collect();
-            let files = told_by(ID).filter_map(|(_, r)| r.number::<u64>(reading::UNHEALED)).max();
+            let cut_off: Vec<_> = reported_by(MOUNT).map(|(other, _)| other.as_str()).collect();
+            let files = reported_by(ID).filter_map(|(_, r)| r.number::<u64>(reading::UNHEALED)).max();
             let note = match files {
                 _ if is_listed(reports, ROLLED_BACK, host) => Note::new("brick-stale-serving"),
                 _ if !cut_off.is_empty() => {
@@ -228,7 +229,7 @@ impl Monitoring for Bricks {
             };
             Some((host.clone(), note))
         };
-        reports.iter().filter_map(of).collect()
+        reports.iter().filter_map(brick_fault).collect()
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {

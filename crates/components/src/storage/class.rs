@@ -9,7 +9,7 @@ use crate::shared::nfs::{for_containers, options};
 /// The manifest for Kubernetes' NFS CSI driver.
 ///
 /// # Errors
-/// When the file has no export.
+/// If the cluster file defines no export.
 pub fn storage_class(cluster: &Cluster, name: &str) -> Result<String, Note> {
     let export = for_containers(cluster).ok_or_else(|| Note::new("storage-class-no-export"))?;
     // JSON is valid YAML, and quotes every string.

@@ -12,7 +12,7 @@ use crate::component::{Finding, HostFacts, Severity};
 pub(crate) use crate::shared::nfs::{external, mounted_export};
 use crate::shared::{agent_config, directory, plain_file, render};
 
-/// Provides NFSv3 locking.
+/// The package that provides NFSv3 locking.
 const PACKAGE: &str = "nfs-common";
 /// The round-trip time above which preflight warns. Opening, writing and closing a small file takes at least four.
 const ROUND_TRIP_US: u64 = 5_000;
@@ -49,12 +49,16 @@ pub(super) fn findings(at: HostFacts<'_>) -> Vec<Finding> {
         _ => return vec![],
     };
     let note = |code: &str| Note::new(code).with("export", request.export.source());
-    let mut all = vec![finding(Severity::Info, note("export-mounts").with("version", &found.version), true)];
+    let mut findings = vec![finding(Severity::Info, note("export-mounts").with("version", &found.version), true)];
     if !found.root_stays {
-        let needed = at.cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond);
-        all.push(finding(if needed { Severity::Error } else { Severity::Warning }, note("export-squashes"), false));
+        let needs_root_access = at.cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond);
+        findings.push(finding(
+            if needs_root_access { Severity::Error } else { Severity::Warning },
+            note("export-squashes"),
+            false,
+        ));
     }
-    all.extend(match (&found.locks, &request.partner) {
+    findings.extend(match (&found.locks, &request.partner) {
         (Locks::Refused(error), _) => {
             Some(finding(Severity::Error, note("export-no-locks").with("error", error), false))
         }
@@ -68,24 +72,24 @@ pub(super) fn findings(at: HostFacts<'_>) -> Vec<Finding> {
     });
     // Some servers do not report their size.
     if found.disk.size > 0 && found.disk.is_nearly_full() {
-        all.push(finding(Severity::Warning, note("export-filling").with("used", found.disk.used_percent()), true));
+        findings.push(finding(Severity::Warning, note("export-filling").with("used", found.disk.used_percent()), true));
     }
     if found.round_trip_us > ROUND_TRIP_US {
-        all.push(finding(Severity::Warning, note("export-far").with("ms", found.round_trip_us / 1000), false));
+        findings.push(finding(Severity::Warning, note("export-far").with("ms", found.round_trip_us / 1000), false));
     }
-    all
+    findings
 }
 
 /// The mount's resources, except the states of its two units.
 pub(super) fn desired(at: HostFacts<'_>, export: &Export, path: &str) -> Vec<Resource> {
     let restart = || vec![UnitTrigger { unit: MOUNT_UNIT.to_owned(), effect: UnitEffect::Restart }];
-    let old = export.needs_statd();
+    let needs_statd = export.needs_statd();
     let local_server = at.cluster.nfs_server().filter(|server| server.host == at.host.name).map(|_| nfs_server::UNIT);
     let values = context! {
-        program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => old.then_some(STATD), local_server,
+        program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => needs_statd.then_some(STATD), local_server,
     };
     let unit = render(include_str!("export.service.j2"), values);
-    let package = (old && at.fact(&statd_query()) != Some(&true)).then(|| Resource::package(PACKAGE));
+    let package = (needs_statd && at.fact(&statd_query()) != Some(&true)).then(|| Resource::package(PACKAGE));
     let own = [
         directory(MOUNT_DIR, "root", "root", 0o755),
         watcher::configuration(at, MOUNT_DIR),

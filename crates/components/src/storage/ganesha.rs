@@ -1,5 +1,5 @@
-//! The NFS export's server: nfs-ganesha as a direct client of the bricks. Its file handles are then GlusterFS's own and
-//! stay valid after a failover, which they would not through the mount.
+//! The NFS export's server: nfs-ganesha as a direct client of the bricks. It then uses GlusterFS's file handles, which
+//! stay valid after a failover. Those of a FUSE mount would not.
 
 use ipnet::IpNet;
 use minijinja::context;
@@ -40,18 +40,18 @@ const fn package(name: &'static str, only_for: fn(&Cluster) -> bool) -> Package 
 }
 
 impl Backend {
-    /// Whether it is installed, which it may be even on a host without a package source.
+    /// Queries whether the back end is installed, which is possible even on a host without a package source.
     pub fn installed(&self) -> Query<bool> {
         query::exists(self.marker)
     }
 
-    /// The package, unless the host has its own.
+    /// The package resource, unless the back end is preinstalled.
     pub fn install(&self, at: HostFacts<'_>) -> Option<Resource> {
         let has_own = at.fact(&self.installed()) == Some(&true) && !self.package.is_from_image(&at.facts.owned);
         (!has_own).then(|| Resource::package(self.package.name))
     }
 
-    /// Whether the host runs it from this image.
+    /// Whether the host runs the back end from `image`.
     pub fn is_from(&self, at: HostFacts<'_>, image: &Image) -> bool {
         self.install(at).is_some() && image.has(self.package.name)
     }
@@ -93,7 +93,7 @@ pub(crate) fn files(
         clients => clients.iter().map(client).collect::<Vec<_>>(),
     };
     let reload =
-        restart.iter().map(|touch| UnitTrigger { unit: touch.unit.clone(), effect: UnitEffect::Reload }).collect();
+        restart.iter().map(|trigger| UnitTrigger { unit: trigger.unit.clone(), effect: UnitEffect::Reload }).collect();
     [
         plain_file(&path(service, "export.conf"), render(include_str!("export.conf.j2"), values.clone()), reload),
         plain_file(&path(service, "ganesha.conf"), render(include_str!("ganesha.conf.j2"), values), restart.to_vec()),

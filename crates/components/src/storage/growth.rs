@@ -22,11 +22,11 @@ pub(super) fn queries() -> [Query<Option<String>>; 2] {
 /// The state of a host's mount during the expansion.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum MountState {
-    /// It may be running with this number of sets.
+    /// The mount may be running with this outdated number of replica sets.
     Former(usize),
-    /// It is stopped, and prevented from starting.
+    /// Stopped, and prevented from starting.
     Held,
-    /// It has never run.
+    /// Never started.
     New,
     Current,
 }
@@ -43,7 +43,7 @@ fn mount_state(at: HostFacts<'_>, volume: &Glusterfs) -> MountState {
         _ if (1..volume.sets.len()).contains(&sets) => MountState::Former(sets),
         // An interrupted stop.
         Some(_) => MountState::Former(volume.sets.len()),
-        // The number of sets that it started with is unknown.
+        // The number of sets that the mount started with is unknown.
         None if sets == 0 && volume.sets.len() > 1 && has_unit(at.facts) => MountState::Former(volume.sets.len()),
         None if at.facts.came_up.iter().any(|unit| unit == MOUNT_UNIT) => MountState::Current,
         None => MountState::New,
@@ -52,11 +52,11 @@ fn mount_state(at: HostFacts<'_>, volume: &Glusterfs) -> MountState {
 
 /// The volume, limited to the sets that this host's mount may use.
 pub(super) fn usable_volume(at: HostFacts<'_>, volume: &Glusterfs) -> Glusterfs {
-    let mut known = volume.clone();
+    let mut usable = volume.clone();
     if let MountState::Former(sets) = mount_state(at, volume) {
-        known.sets.truncate(sets);
+        usable.sets.truncate(sets);
     }
-    known
+    usable
 }
 
 /// The reachable hosts with a mount, and its state.
@@ -70,22 +70,26 @@ fn mounts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<(&'c Host, Moun
 /// The unreachable hosts with a mount or a brick that the expansion waits for.
 fn awaited_hosts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c HostName> {
     // A mount that runs with all sets proves that every host was ready.
-    let begun = mounts(view, volume).iter().any(|(_, mount)| *mount == MountState::Current);
+    let has_current_mount = mounts(view, volume).iter().any(|(_, mount)| *mount == MountState::Current);
     let with_mount = placement::mount_hosts(view.cluster);
-    let concerned = |host: &&Host| with_mount.contains(host) || volume.bricks().any(|brick| *brick == host.name);
-    let names = view.cluster.hosts.iter().filter(concerned).map(|host| &host.name);
-    names.filter(|name| !begun && !view.facts.contains_key(name)).collect()
+    let has_mount_or_brick =
+        |host: &&Host| with_mount.contains(host) || volume.bricks().any(|brick| *brick == host.name);
+    let names = view.cluster.hosts.iter().filter(has_mount_or_brick).map(|host| &host.name);
+    names.filter(|name| !has_current_mount && !view.facts.contains_key(name)).collect()
 }
 
-/// The steps for a brick that was labelled for `sets` sets and gets the label `place`. Directories created after its
-/// scan would lack their attributes, so it scans again once all mounts have stopped, which is then fast.
+/// Relabels a brick that was labelled for `sets` replica sets with `place`. Directories created after the first scan
+/// would lack their attributes, so the brick is scanned again once all mounts have stopped. That scan is fast.
 pub(super) fn brick_steps(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, place: String) -> Vec<Resource> {
     let (mounts, directory) = (mounts(view, volume), PathBuf::from(&volume.directory));
     let in_use = mounts.iter().any(|(_, mount)| *mount == MountState::Current);
     let mark = (sets == 1 && !in_use).then(|| Growth::Mark { directory: directory.clone() });
-    let quiet = awaited_hosts(view, volume).is_empty()
+    let are_mounts_stopped = awaited_hosts(view, volume).is_empty()
         && !mounts.iter().any(|(_, mount)| matches!(mount, MountState::Former(_)));
-    mark.into_iter().chain(quiet.then_some(Growth::Place { directory, place })).map(Resource::Growth).collect()
+    mark.into_iter()
+        .chain(are_mounts_stopped.then_some(Growth::Place { directory, place }))
+        .map(Resource::Growth)
+        .collect()
 }
 
 /// `before`: the last applied cluster file. `has_grown`: a brick's label predates the added replica sets.
@@ -99,23 +103,24 @@ pub(super) fn decide(
     let Some(volume) = cluster.glusterfs() else { return };
     let (hosts, mounts) = (placement::mount_hosts(cluster), mounts(view, volume));
     let absent: Vec<_> = cluster.hosts.iter().map(|h| &h.name).filter(|name| !view.facts.contains_key(name)).collect();
-    let begins = before.and_then(Cluster::glusterfs).is_some_and(|was| was.sets.len() < volume.sets.len());
+    let adds_sets = before.and_then(Cluster::glusterfs).is_some_and(|previous| previous.sets.len() < volume.sets.len());
     let needs_all = Note::new("growth-needs-all").with("absent", join_names(absent.iter().copied()));
-    if let Some((first, _)) = mounts.first().filter(|_| begins && !absent.is_empty()) {
+    if let Some((first, _)) = mounts.first().filter(|_| adds_sets && !absent.is_empty()) {
         membership.starts.insert(first.name.clone(), Start::Refused(needs_all));
         return;
     }
-    let is_former = |mount: &MountState| matches!(mount, MountState::Former(_));
-    let former: Vec<_> = mounts.iter().filter(|(_, mount)| is_former(mount)).map(|(host, _)| &host.name).collect();
+    let is_outdated = |mount: &MountState| matches!(mount, MountState::Former(_));
+    let outdated: Vec<_> = mounts.iter().filter(|(_, mount)| is_outdated(mount)).map(|(host, _)| &host.name).collect();
     let any = |wanted| mounts.iter().any(|(_, mount)| *mount == wanted);
-    if former.is_empty() && !any(MountState::Held) && !has_grown {
+    if outdated.is_empty() && !any(MountState::Held) && !has_grown {
         return;
     }
-    // A mount that the file drops is removed at the end of the run, and the new mounts would wait for it.
-    let lingers = |host: &&Host| {
+    // A mount that the cluster file no longer defines is removed at the end of the run, and the new mounts would wait
+    // for it.
+    let has_dropped_mount = |host: &&Host| {
         hosts.iter().all(|other| other.name != host.name) && view.facts.get(&host.name).is_some_and(has_unit)
     };
-    if let Some(((first, _), host)) = mounts.first().zip(cluster.hosts.iter().find(lingers)) {
+    if let Some(((first, _), host)) = mounts.first().zip(cluster.hosts.iter().find(has_dropped_mount)) {
         let note = Note::new("growth-keeps-mounts").with("other", &host.name);
         membership.starts.insert(first.name.clone(), Start::Refused(note));
         return;
@@ -128,13 +133,13 @@ pub(super) fn decide(
         return;
     }
     let awaited = awaited_hosts(view, volume);
-    let waits = if !former.is_empty() {
-        Some(Note::new("growth-waits").with("hosts", join_names(former.iter().copied())))
+    let wait_reason = if !outdated.is_empty() {
+        Some(Note::new("growth-waits").with("hosts", join_names(outdated.iter().copied())))
     } else {
         (!awaited.is_empty()).then(|| Note::new("growth-unproved").with("absent", join_names(awaited.into_iter())))
     };
     for (host, mount) in &mounts {
-        let start = match (mount, &waits) {
+        let start = match (mount, &wait_reason) {
             (MountState::Former(_), _) => Start::Clear(vec![Resource::Growth(Growth::Hold)]),
             (MountState::Held | MountState::New, Some(note)) => Start::Waits(note.clone()),
             (MountState::Held | MountState::New, None) => {
@@ -144,8 +149,8 @@ pub(super) fn decide(
         };
         membership.starts.entry(host.name.clone()).or_insert(start);
     }
-    if !former.is_empty() {
+    if !outdated.is_empty() {
         let note = Note::new("plan-growth").with("sets", volume.sets.len());
-        membership.remarks.push(note.with("hosts", join_names(former.into_iter())));
+        membership.remarks.push(note.with("hosts", join_names(outdated.into_iter())));
     }
 }

@@ -16,13 +16,13 @@ pub(super) fn query(volume: &Glusterfs) -> Query<BrickFacts> {
     query::brick(&volume.directory)
 }
 
-/// A host of a replica set that was reached.
+/// A reachable host of a replica set.
 struct Member<'a> {
     at: HostFacts<'a>,
     brick: &'a BrickFacts,
     place: usize,
     arbiter: bool,
-    /// It has been configured as a brick of this cluster.
+    /// The host has been configured as a brick of this cluster.
     configured: bool,
     has_served: bool,
 }
@@ -92,13 +92,13 @@ fn label_among(bricks: usize, volume: &Glusterfs, member: &Member<'_>) -> String
 
 /// The former number of replica sets, if the brick was labelled for this position before the volume grew.
 fn former_set_count(volume: &Glusterfs, member: &Member<'_>) -> Option<usize> {
-    let each = volume.sets.first()?.bricks().count();
-    (1..volume.sets.len()).find(|sets| member.brick.place == Some(label_among(sets * each, volume, member)))
+    let bricks_per_set = volume.sets.first()?.bricks().count();
+    (1..volume.sets.len()).find(|sets| member.brick.place == Some(label_among(sets * bricks_per_set, volume, member)))
 }
 
 fn is_in_place(volume: &Glusterfs, member: &Member<'_>) -> bool {
-    let now = member.brick.place == Some(label(volume, member));
-    member.brick.prepared && (now || former_set_count(volume, member).is_some())
+    let has_current_label = member.brick.place == Some(label(volume, member));
+    member.brick.prepared && (has_current_label || former_set_count(volume, member).is_some())
 }
 
 /// Whether a brick's label predates the added replica sets.
@@ -116,20 +116,22 @@ fn lacks_arbiters(volume: &Glusterfs) -> bool {
     volume.replicas == 2 && !volume.may_split && volume.sets.iter().any(|set| set.arbiter.is_none())
 }
 
-/// Why a host cannot serve its directory, whatever the others do.
+/// Why a host cannot serve its directory, regardless of its peers.
 fn brick_refusal(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]) -> Option<Note> {
     let (brick, directory) = (member.brick, &volume.directory);
-    let data = |code: &str| Note::new(code).with("path", format!("{directory}/{DATA}"));
+    let data_note = |code: &str| Note::new(code).with("path", format!("{directory}/{DATA}"));
     let label = label(volume, member);
-    let newcomer = !member.configured && members.iter().any(|other| other.configured && other.has_served);
+    let is_joining = !member.configured && members.iter().any(|other| other.configured && other.has_served);
     if lacks_arbiters(volume) {
         Some(Note::new("glusterfs-no-arbiter"))
     } else if let Some(mount) = &brick.unmounted {
         Some(Note::new("brick-unmounted").with("mount", mount.display()))
     } else if brick.filled && !is_in_place(volume, member) {
-        Some(data("brick-of-another").with("found", brick.place.as_deref().unwrap_or("none")).with("wanted", label))
-    } else if brick.filled && (brick.generation < latest_generation(member, members) || newcomer) {
-        Some(data("brick-outdated"))
+        Some(
+            data_note("brick-of-another").with("found", brick.place.as_deref().unwrap_or("none")).with("wanted", label),
+        )
+    } else if brick.filled && (brick.generation < latest_generation(member, members) || is_joining) {
+        Some(data_note("brick-outdated"))
     } else if brick.system_disk && !brick.prepared && !member.arbiter && !volume.system_disk {
         Some(match member.has_served {
             true => Note::new("brick-unmounted").with("mount", directory),
@@ -140,7 +142,6 @@ fn brick_refusal(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]
     }
 }
 
-/// How a brick without files starts.
 fn start_empty_brick(
     view: ClusterFacts<'_>,
     volume: &Glusterfs,
@@ -148,7 +149,7 @@ fn start_empty_brick(
     member: &Member<'_>,
     members: &[Member<'_>],
 ) -> Start {
-    // If it was prepared for this position, the peers with files have already marked it.
+    // If the brick was prepared for this position, the peers with files have already marked it.
     if is_in_place(volume, member) && member.brick.generation >= latest_generation(member, members) {
         return Start::Plain;
     }
@@ -173,9 +174,9 @@ fn start_empty_brick(
         return start(members.iter().filter(|m| m.brick.prepared && m.brick.filled).collect());
     }
     let lost = members.iter().any(|m| m.brick.filled || (m.has_served && !m.brick.prepared));
-    let given_up =
+    let is_loss_accepted =
         view.recover_with.is_some_and(|host| set.copies.contains(host)) && members.iter().all(|m| !m.brick.filled);
-    if lost && !given_up {
+    if lost && !is_loss_accepted {
         let note =
             Note::new("bricks-lost").with("hosts", join_names(set.copies.iter())).with("directory", &volume.directory);
         return Start::Waits(note.with("host", set.copies.first().map_or("", HostName::as_str)));
@@ -184,24 +185,32 @@ fn start_empty_brick(
 }
 
 pub(super) fn change_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
-    let (was, is) = (before.glusterfs()?, after.glusterfs()?);
-    let keys = |of: &Glusterfs| {
-        [("replicas", of.replicas.to_string()), ("directory", of.directory.clone()), ("tls", of.tls.to_string())]
+    let (previous, current) = (before.glusterfs()?, after.glusterfs()?);
+    let keys = |volume: &Glusterfs| {
+        [
+            ("replicas", volume.replicas.to_string()),
+            ("directory", volume.directory.clone()),
+            ("tls", volume.tls.to_string()),
+        ]
     };
-    if let Some(((key, value), _)) = keys(was).into_iter().zip(keys(is)).find(|(was, is)| was != is) {
+    if let Some(((key, value), _)) =
+        keys(previous).into_iter().zip(keys(current)).find(|(previous, current)| previous != current)
+    {
         return Some(Note::new("glusterfs-key-fixed").with("key", key).with("value", value));
     }
     // A position can pass only from a removed host to a host that had no brick.
     let moved = |(old, new): (&HostName, &HostName)| {
-        old != new && (after.host(old).is_some() || was.bricks().any(|b| b == new))
+        old != new && (after.host(old).is_some() || previous.bricks().any(|b| b == new))
     };
-    if is.sets.len() > was.sets.len() && lacks_arbiters(is) {
+    if current.sets.len() > previous.sets.len() && lacks_arbiters(current) {
         return Some(Note::new("glusterfs-no-arbiter"));
     }
-    let size = |of: &Glusterfs| of.sets.first().map(|set| set.bricks().count());
-    let other = size(was) != size(is) || is.sets.len() < was.sets.len() || was.bricks().zip(is.bricks()).any(moved);
-    let arbiters = join_names(was.sets.iter().filter_map(|set| set.arbiter.as_ref()));
-    let copies = join_names(was.sets.iter().flat_map(|set| &set.copies));
+    let size = |volume: &Glusterfs| volume.sets.first().map(|set| set.bricks().count());
+    let has_layout_change = size(previous) != size(current)
+        || current.sets.len() < previous.sets.len()
+        || previous.bricks().zip(current.bricks()).any(moved);
+    let arbiters = join_names(previous.sets.iter().filter_map(|set| set.arbiter.as_ref()));
+    let copies = join_names(previous.sets.iter().flat_map(|set| &set.copies));
     let arbiters = if arbiters.is_empty() { "none".to_owned() } else { arbiters };
-    other.then(|| Note::new("glusterfs-places-fixed").with("copies", copies).with("arbiters", arbiters))
+    has_layout_change.then(|| Note::new("glusterfs-places-fixed").with("copies", copies).with("arbiters", arbiters))
 }

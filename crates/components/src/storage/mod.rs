@@ -1,5 +1,4 @@
-//! Shared storage: the bricks of GlusterFS or a single NFS server, and the mounts through which hosts use them or an external
-//! export.
+//! Shared storage: GlusterFS bricks or a single NFS server, and the mounts of either or of an external export.
 //!
 //! There is no glusterd. This module writes the volume files, and systemd runs the daemons.
 

@@ -17,11 +17,11 @@ use crate::singleton::site;
 pub struct Mounts;
 declare_component!(Mounts, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
-/// Whether a shared file can be written on a host.
+/// The health check that tests whether a host can write to the shared storage.
 pub const VERDICT: HealthCheck = "storage";
 
-/// The most mounts that the fault tree includes. That more of them all fail independently changes no figure, and would
-/// make a large cluster's tree too big to calculate. `status` still reports them.
+/// With more mounts than this, the fault tree omits them all: their joint failure is negligible, and the tree would be
+/// too large to calculate. `status` still reports them.
 const MAX_MODELLED_MOUNTS: usize = 8;
 
 const UNREACHED: Metric = Metric {
@@ -60,7 +60,7 @@ fn glusterfs_resources(at: HostFacts<'_>, volume: &Glusterfs, path: &str) -> Vec
     resources
 }
 
-/// Why a host cannot mount it.
+/// Why a host cannot mount the shared storage.
 fn mount_refusal(at: HostFacts<'_>) -> Option<Note> {
     let refused = export::findings(at).into_iter().find(|finding| finding.severity == Severity::Error);
     refused.map(|finding| finding.note).or_else(|| volume::missing_prerequisite(at))
@@ -118,7 +118,7 @@ impl Preflight for Mounts {
 impl Membership for Mounts {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let cluster = view.cluster;
-        let reached = self
+        let reachable = self
             .hosts(cluster)
             .into_iter()
             .filter_map(|host| Some(HostFacts { cluster, host, facts: view.facts.get(&host.name)? }));
@@ -127,23 +127,28 @@ impl Membership for Mounts {
         let before = before
             .filter(|_| placement::mount_host_names(cluster).next().is_some())
             .and_then(|state| model::parse(&state.file).ok());
-        let same =
+        let is_same_export =
             before.as_ref().is_some_and(|before| export::mounted_export(before) == export::mounted_export(cluster));
         let mut moved = Vec::new();
-        for at in reached {
+        for at in reachable {
             membership.starts.extend(mount_refusal(at).map(|note| (at.host.name.clone(), Start::Refused(note))));
-            let was = before.as_ref().and_then(|before| path(before, at.host));
-            moved
-                .extend(was.filter(|was| !same || Some(*was) != path(cluster, at.host)).map(|_| at.host.name.as_str()));
+            let previous = before.as_ref().and_then(|before| path(before, at.host));
+            moved.extend(
+                previous
+                    .filter(|previous| !is_same_export || Some(*previous) != path(cluster, at.host))
+                    .map(|_| at.host.name.as_str()),
+            );
         }
         membership
             .remarks
             .extend((!moved.is_empty()).then(|| Note::new("plan-remount").with("hosts", moved.join(", "))));
-        let ends = |host: &&Host| path(cluster, host).is_none() && before.iter().any(|was| path(was, host).is_some());
-        let ended: Vec<_> = cluster.hosts.iter().filter(ends).map(|host| host.name.as_str()).collect();
+        let loses_mount = |host: &&Host| {
+            path(cluster, host).is_none() && before.iter().any(|previous| path(previous, host).is_some())
+        };
+        let unmounted: Vec<_> = cluster.hosts.iter().filter(loses_mount).map(|host| host.name.as_str()).collect();
         membership
             .remarks
-            .extend((!ended.is_empty()).then(|| Note::new("plan-unmount").with("hosts", ended.join(", "))));
+            .extend((!unmounted.is_empty()).then(|| Note::new("plan-unmount").with("hosts", unmounted.join(", "))));
         let source = |cluster: &Cluster| export::mounted_export(cluster).map(|export| export.source());
         let former = before.as_ref().and_then(source).filter(|former| Some(former) != source(cluster).as_ref());
         membership.remarks.extend(former.map(|former| Note::new("plan-export-left").with("export", former)));

@@ -52,13 +52,14 @@ fn nfs_probe(host: &Host) -> Probe {
     probe(ID, "answers", ProbeKind::Nfs { address: SocketAddr::new(host.address, NFS_PORT) })
 }
 
-/// Whether the files of the cluster as it `was` are on another machine than its present server.
-fn was_served_elsewhere(was: &Cluster, now: &Cluster, is_reinstalled: bool) -> bool {
+/// Whether the `previous` cluster stored its shared files on another machine than the `current` NFS server.
+fn was_served_elsewhere(previous: &Cluster, current: &Cluster, is_reinstalled: bool) -> bool {
     let server = |cluster: &Cluster| cluster.host(&cluster.nfs_server()?.host).map(|it| (it.name.clone(), it.address));
-    was.storage.is_some() && (is_reinstalled || server(was) != server(now))
+    previous.storage.is_some() && (is_reinstalled || server(previous) != server(current))
 }
 
-/// Mounts alone do not show this: pods can mount the export directly, and a former server can have been its only client.
+/// Whether the cluster has ever had shared files. Checking the mounts is not enough: pods can mount the export
+/// directly, and a former server may have been its own only client.
 fn has_had_files(view: ClusterFacts<'_>, server: &NfsServer) -> bool {
     if view.facts.keys().any(|host| view.has_ever_started(host, MOUNT_UNIT)) {
         return true;
@@ -70,7 +71,7 @@ fn has_had_files(view: ClusterFacts<'_>, server: &NfsServer) -> bool {
     let is_deployed = view.facts.values().any(|facts| facts.progress.generation.is_some());
     let is_reinstalled = (is_blank && is_deployed) || state.left.iter().any(|host| host == server.host.as_str());
     let mut earlier = std::iter::once(&state.file).chain(&state.previous).filter_map(|text| model::parse(text).ok());
-    earlier.any(|was| was_served_elsewhere(&was, view.cluster, is_reinstalled))
+    earlier.any(|previous| was_served_elsewhere(&previous, view.cluster, is_reinstalled))
 }
 
 /// An empty export is created only for a cluster that has never had shared files.
@@ -137,15 +138,17 @@ impl Component for Nfs {
 }
 
 impl Preflight for Nfs {
-    /// A host that leaves the cluster is not refused here, or a lost server could never be replaced. The guard refuses to
-    /// remove a working server, and its successor does not start without files.
+    /// Removing the server's host is allowed here, so that a lost server can be replaced. The guard refuses to remove a
+    /// working server, and its successor does not start without files.
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        let was = before.nfs_server()?;
-        let stays = |now: &NfsServer| {
-            now.directory == was.directory && (now.host == was.host || after.host(&was.host).is_none())
+        let previous = before.nfs_server()?;
+        let keeps_data = |current: &NfsServer| {
+            current.directory == previous.directory
+                && (current.host == previous.host || after.host(&previous.host).is_none())
         };
-        let refusal = || Note::new("nfs-data-stays").with("host", &was.host).with("directory", &was.directory);
-        (!after.nfs_server().is_some_and(stays)).then(refusal)
+        let refusal =
+            || Note::new("nfs-data-stays").with("host", &previous.host).with("directory", &previous.directory);
+        (!after.nfs_server().is_some_and(keeps_data)).then(refusal)
     }
 }
 
@@ -156,7 +159,7 @@ impl Membership for Nfs {
     }
 
     fn liveness_probe(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
-        // Clients would keep writing to it until they are remounted.
+        // Clients would keep writing to a live server until they are remounted.
         Some(nfs_probe(lost))
     }
 }
@@ -204,19 +207,19 @@ spec:
 ";
 
     #[test]
-    fn a_new_machine_does_not_have_the_files_of_an_earlier_server() {
-        let now = model::parse(FILE).unwrap();
+    fn a_reinstalled_renamed_or_moved_nfs_server_counts_as_another_machine() {
+        let current = model::parse(FILE).unwrap();
         let changed = |from: &str, to: &str| model::parse(&FILE.replace(from, to)).unwrap();
-        let mut without_storage = now.clone();
+        let mut without_storage = current.clone();
         without_storage.storage = None;
-        for (case, was, is_reinstalled, expected) in [
-            ("interrupted deployment", now.clone(), false, false),
+        for (case, previous, is_reinstalled, expected) in [
+            ("interrupted deployment", current.clone(), false, false),
             ("storage added", without_storage, true, false),
-            ("reinstalled", now.clone(), true, true),
+            ("reinstalled", current.clone(), true, true),
             ("another name", changed("name: b", "name: d"), false, true),
             ("another address", changed("10.88.0.12", "10.88.0.14"), false, true),
         ] {
-            assert_eq!(was_served_elsewhere(&was, &now, is_reinstalled), expected, "{case}");
+            assert_eq!(was_served_elsewhere(&previous, &current, is_reinstalled), expected, "{case}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What bricks and mounts have in common: the package, the certificate, and the volume files of GlusterFS.
+//! Resources that bricks and mounts share: the GlusterFS package, the certificate and the volume files.
 
 use minijinja::{Value, context};
 use model::{Cluster, Glusterfs, HostName, ReplicaSet};
@@ -38,17 +38,17 @@ pub(super) fn in_image(resources: Vec<Resource>, image: &Image, packages: &[Pack
     if !resources.contains(&Resource::package(PACKAGE.name)) {
         return resources;
     }
-    let (own, inside) = (
+    let (host_command, in_image_command) = (
         format!("ExecStart={CLIENT_PROGRAM}"),
         format!("ExecStart={} {CLIENT_PROGRAM}", IMAGE_COMMAND_PREFIX.join(" ")),
     );
-    // These programs enter the image themselves, and bind the host's files then.
+    // These commands enter the image and bind-mount the host's files themselves.
     let mut resources = images::with_image(resources, image, &wire::engines::HostLinks::default(), packages);
     for resource in &mut resources {
         if let Resource::File { content, .. } = resource
-            && content.contains(&own)
+            && content.contains(&host_command)
         {
-            *content = content.replace(&own, &inside) + remark;
+            *content = content.replace(&host_command, &in_image_command) + remark;
         }
     }
     resources
@@ -65,10 +65,11 @@ pub(super) fn common_resources(
     at: HostFacts<'_>,
     volume: &Glusterfs,
     dir: &str,
-    touches: Vec<UnitTrigger>,
+    triggers: Vec<UnitTrigger>,
 ) -> Vec<Resource> {
-    let certificate =
-        || credentials::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
+    let certificate = || {
+        credentials::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), triggers)
+    };
     // A host keeps its own GlusterFS even if there is an image, because switching would break every open file.
     let has_own = at.fact(&client_query()) == Some(&true) && !PACKAGE.is_from_image(&at.facts.owned);
     let package = (!has_own).then(|| Resource::package(PACKAGE.name));
@@ -79,7 +80,7 @@ pub(super) fn common_resources(
     resources
 }
 
-/// A volume file of a host whose certificate is in this directory.
+/// Renders a volume file for a host whose certificate is in `dir`.
 pub(super) fn file(template: &str, at: HostFacts<'_>, volume: &Glusterfs, dir: &str, more: Value) -> String {
     let family = if at.host.address.is_ipv6() { "inet6" } else { "inet" };
     let transport =
@@ -105,18 +106,18 @@ pub(super) enum Client {
 }
 
 pub(super) fn client(at: HostFacts<'_>, volume: &Glusterfs, dir: &str, kind: Client) -> String {
-    let brick = |(place, host): (usize, &HostName)| {
+    let brick = |(position, host): (usize, &HostName)| {
         let (host, address) = match kind {
-            Client::Mount => (None, name(place)),
+            Client::Mount => (None, name(position)),
             _ => (Some(host.as_str()), at.cluster.host(host)?.address.to_string()),
         };
-        Some(context! { name => subvolume(place), host, address })
+        Some(context! { name => subvolume(position), host, address })
     };
-    let alone = if let Client::Alone(place) = kind { Some(place) } else { None };
+    let alone = if let Client::Alone(position) = kind { Some(position) } else { None };
     let replicate = |number: usize| format!("{VOLUME}-replicate-{number}");
     let set = |(number, set): (usize, &ReplicaSet)| {
         let places = number * set.bricks().count()..;
-        let wanted = |(place, _): &(usize, &HostName)| alone.is_none_or(|alone| alone == *place);
+        let wanted = |(position, _): &(usize, &HostName)| alone.is_none_or(|alone| alone == *position);
         let bricks: Vec<_> = places.zip(set.bricks()).filter(wanted).filter_map(brick).collect();
         context! { name => replicate(number), bricks, arbiter => set.arbiter.is_some(), quorum => placement::brick_quorum(set) }
     };

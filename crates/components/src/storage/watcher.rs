@@ -26,11 +26,11 @@ pub(super) fn configuration(at: HostFacts<'_>, dir: &str) -> Resource {
         arbiters: arbiters.filter_map(|arbiter| bricks().position(|host| host == arbiter)).collect(),
     };
     // The brick watcher of an earlier release keeps running after an upgrade, and would detect no rollback.
-    let touches = if dir == BRICK_DIR { trigger(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
-    plain_file(&format!("{dir}/{WATCH}"), agent_config::text(&watch), touches)
+    let triggers = if dir == BRICK_DIR { trigger(BRICK_WATCH_UNIT, UnitEffect::Reload) } else { vec![] };
+    plain_file(&format!("{dir}/{WATCH}"), agent_config::text(&watch), triggers)
 }
 
-/// `part_of`: the unit that it starts and stops with.
+/// `part_of`: the unit that the mount watcher starts and stops with.
 pub(super) fn unit(part_of: Option<&str>) -> Resource {
     let unit =
         render(include_str!("watch.service.j2"), context! { program => wire::PROGRAM, what => "mount", part_of });

@@ -20,7 +20,7 @@ pub struct Time;
 declare_component!(Time, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const PORT: u16 = 123;
-/// AppArmor lets chronyd read nothing elsewhere.
+/// AppArmor lets chronyd read its configuration only here.
 const DIRECTORY: &str = "/etc/chrony";
 const ACCOUNT: &str = "_chrony";
 /// The secret with which the hosts authenticate NTP packets.
@@ -28,9 +28,9 @@ const KEY: &str = "time/key";
 /// The stratum of a source that follows no server. Servers at or above it are ignored, and local servers often use 10.
 const ORPHAN_STRATUM: u8 = 13;
 const STRATUM_METRIC: &str = "quorate_clock_stratum";
-/// Time services that Debian starts by itself.
+/// Time services that Debian starts by default.
 const DEBIAN_TIME_UNITS: [&str; 2] = ["chrony.service", "systemd-timesyncd.service"];
-/// Those of other distributions, and those that an administrator may have chosen.
+/// Time services of other distributions, or installed by an administrator.
 const OTHER_TIME_UNITS: [&str; 5] =
     ["chronyd.service", "ntp.service", "ntpd.service", "ntpsec.service", "openntpd.service"];
 /// Packages that apt would remove for chrony.
@@ -168,13 +168,13 @@ impl Preflight for Time {
     }
 
     fn host_findings(&self, at: HostFacts<'_>) -> Vec<Finding> {
-        let runs = |unit: &&str| at.fact(&query::unit(*unit)).is_some_and(|unit| unit.active == "active");
-        let replaced = replaced_units().find(runs).filter(|_| servers(at.cluster).is_empty());
+        let is_active = |unit: &&str| at.fact(&query::unit(*unit)).is_some_and(|unit| unit.active == "active");
+        let replaced = replaced_units().find(is_active).filter(|_| servers(at.cluster).is_empty());
         let replaced = replaced.map(|unit| (Severity::Warning, Note::new("time-replaces").with("unit", unit)));
-        let shared = is_container(at).then(|| (Severity::Info, Note::new("time-container")));
+        let shared_clock = is_container(at).then(|| (Severity::Info, Note::new("time-container")));
         replaced
             .into_iter()
-            .chain(shared)
+            .chain(shared_clock)
             .map(|(severity, note)| Finding { severity, note, of_cluster: false })
             .collect()
     }
@@ -191,8 +191,8 @@ impl Membership for Time {
             let note = Note::new("time-rival").with("package", installed.keys().next().filter(|_| !from_image)?);
             Some(Start::Refused(note.with("lines", "apt-get install chrony")))
         };
-        // Not one at a time: clocks keep running meanwhile, and a host with a new key syncs only when its sources have
-        // it too.
+        // Hosts restart in parallel: clocks keep running meanwhile, and a host with a new key syncs only when its
+        // sources have it too.
         let start = |host: &Host| {
             let sources = view.cluster.time_sources().into_iter().map(|source| source.name.clone());
             let after = sources.filter(|_| !is_source(view.cluster, host)).collect();
@@ -207,23 +207,26 @@ impl Membership for Time {
 
 impl Monitoring for Time {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let at = |address| SocketAddr::new(address, PORT);
+        let ntp_address = |address| SocketAddr::new(address, PORT);
         let kind = ProbeKind::Clock {
-            own: at(chronyd_address(cluster, host)),
-            sources: other_sources(cluster, host).into_iter().map(at).collect(),
+            own: ntp_address(chronyd_address(cluster, host)),
+            sources: other_sources(cluster, host).into_iter().map(ntp_address).collect(),
         };
         vec![Probe { component: ID.to_owned(), name: "agrees".to_owned(), kind }]
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let expression = format!("min({STRATUM_METRIC}) >= {ORPHAN_STRATUM}");
-        let alone = AlertRule { name: "alone", expression, hold_s: 3600, critical: false };
-        (!servers(cluster).is_empty()).then_some(alone).into_iter().collect()
+        let orphan_mode = AlertRule { name: "alone", expression, hold_s: 3600, critical: false };
+        (!servers(cluster).is_empty()).then_some(orphan_mode).into_iter().collect()
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let best = reports.values().flatten().filter_map(|r| r.number::<u8>(STRATUM)).min();
-        let alone = !servers(cluster).is_empty() && best.is_some_and(|stratum| stratum >= ORPHAN_STRATUM);
-        alone.then(|| Note::new("time-alone").with("servers", servers(cluster).join(", "))).into_iter().collect()
+        let is_in_orphan_mode = !servers(cluster).is_empty() && best.is_some_and(|stratum| stratum >= ORPHAN_STRATUM);
+        is_in_orphan_mode
+            .then(|| Note::new("time-alone").with("servers", servers(cluster).join(", ")))
+            .into_iter()
+            .collect()
     }
 }

@@ -80,13 +80,13 @@ pub fn held_with_inbound_blocked(
     cluster: &Cluster,
     host: &HostName,
 ) -> Vec<(Capability, AffectedAddress)> {
-    let captured = |(endpoint, vip): (&Endpoint, &model::Vip)| {
-        let place = vip.candidates.iter().position(|c| c == host)?;
-        // A holder that still reaches a majority outranks every candidate. Otherwise their order is that of their priorities.
-        let by = if cluster.hosts.len() > 2 { vec![host.clone()] } else { vip.candidates.get(place..)?.to_vec() };
+    let affected = |(endpoint, vip): (&Endpoint, &model::Vip)| {
+        let position = vip.candidates.iter().position(|c| c == host)?;
+        // A holder that still reaches a majority outranks every candidate. Otherwise, list order is priority order.
+        let by = if cluster.hosts.len() > 2 { vec![host.clone()] } else { vip.candidates.get(position..)?.to_vec() };
         Some((catalog.endpoint_capability(endpoint), AffectedAddress { address: vip.address, by }))
     };
-    managed_vips(cluster).filter_map(captured).collect()
+    managed_vips(cluster).filter_map(affected).collect()
 }
 
 fn unit_probes() -> Vec<Probe> {
@@ -97,11 +97,11 @@ fn unit_probes() -> Vec<Probe> {
 fn interface_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     let own: BTreeSet<_> =
         candidate_vips(cluster, host).iter().map(|(_, vip)| cluster.address_alongside(host, vip.address)).collect();
-    let names = |address: IpAddr| {
+    let interface_probe = |address: IpAddr| {
         let name = if address == host.address { "interface".to_owned() } else { format!("interface-{address}") };
         probe(ID, &name, ProbeKind::Interface { address, named_in: SETTINGS.into() })
     };
-    own.into_iter().map(names).collect()
+    own.into_iter().map(interface_probe).collect()
 }
 
 /// The ports on which peers probe a candidate. A director serves no ports at its own address.
@@ -170,11 +170,11 @@ impl Component for Vip {
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let interface = at.interface().unwrap_or("interface-not-found");
         let interface_for = |vip: &model::Vip| at.interface_for(vip.address).unwrap_or("interface-not-found");
-        let mine = candidate_vips(at.cluster, at.host);
-        let instances: Vec<_> = mine
+        let vips = candidate_vips(at.cluster, at.host);
+        let instances: Vec<_> = vips
             .iter()
             .map(|(endpoint, vip)| {
-                let place = vip.candidates.iter().position(|c| *c == at.host.name).unwrap_or(0);
+                let position = vip.candidates.iter().position(|c| *c == at.host.name).unwrap_or(0);
                 let peers: Vec<_> = vip
                     .candidates
                     .iter()
@@ -183,7 +183,7 @@ impl Component for Vip {
                     .map(|h| at.cluster.address_alongside(h, vip.address).to_string())
                     .collect();
                 context! {
-                    name => endpoint.tag(), vrid => vip.vrid, priority => 200 - place.min(150),
+                    name => endpoint.tag(), vrid => vip.vrid, priority => 200 - position.min(150),
                     address => host_prefix(vip.address), peers, choice => election_name(endpoint),
                     interface => interface_for(vip), own => at.cluster.address_alongside(at.host, vip.address).to_string(),
                 }
@@ -192,7 +192,7 @@ impl Component for Vip {
         // An endpoint's old and new address share one script, and a host may be a candidate for only one of them.
         let mut defined = BTreeSet::new();
         let scripts: Vec<_> =
-            mine.iter().map(|(e, _)| election_name(e)).filter(|name| defined.insert(name.clone())).collect();
+            vips.iter().map(|(e, _)| election_name(e)).filter(|name| defined.insert(name.clone())).collect();
         let (program, directed) = (wire::PROGRAM, lvs::virtual_servers(at.cluster, at.host));
         vec![
             Resource::package("keepalived"),
@@ -228,10 +228,17 @@ impl Component for Vip {
 impl Preflight for Vip {
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         // Hosts are updated one at a time, so two would briefly hold the address for different services.
-        before.vips().find_map(|(was, vip)| {
-            let (now, _) = after.vips().find(|(now, new)| new.address == vip.address && now.name != was.name)?;
-            after.vips().find(|(stays, new)| stays.name == was.name && new.address != vip.address)?;
-            Some(Note::new("vip-changes-hands").with("vip", vip.address).with("from", &was.name).with("to", &now.name))
+        before.vips().find_map(|(previous, vip)| {
+            let (next_owner, _) = after
+                .vips()
+                .find(|(next_owner, new)| new.address == vip.address && next_owner.name != previous.name)?;
+            after.vips().find(|(moved, new)| moved.name == previous.name && new.address != vip.address)?;
+            Some(
+                Note::new("vip-changes-hands")
+                    .with("vip", vip.address)
+                    .with("from", &previous.name)
+                    .with("to", &next_owner.name),
+            )
         })
     }
 }
@@ -268,18 +275,18 @@ impl Monitoring for Vip {
             probes.push(probe(ID, &format!("holds-{}", endpoint.tag()), ProbeKind::Holds { address: vip.address }));
         }
         // A host that yields its addresses because peers cannot reach it does not count as a standby.
-        let choices = candidate_vips(cluster, host).iter().map(|(e, _)| election_name(e)).collect();
+        let elections = candidate_vips(cluster, host).iter().map(|(e, _)| election_name(e)).collect();
         let agent = SocketAddr::new(host.address, AGENT_PORT);
         let ports = |e: &Endpoint| e.ports.iter().map(|port| SocketAddr::new(host.address, *port)).collect();
         let platform_vips = candidate_vips(cluster, host).into_iter().filter(|(e, _)| e.ports_by == Owner::Platform);
         let kind = ProbeKind::Reached {
             agent,
-            choices,
+            choices: elections,
             theirs: platform_vips.map(|(e, _)| (election_name(e), ports(e))).collect(),
         };
         probes.push(Probe { component: ID.to_owned(), name: "reached".to_owned(), kind });
         probes.extend(interface_probes(cluster, host));
-        // A host without its cluster link gives up its addresses, although it still hears the other candidates.
+        // A host without its cluster link gives up its addresses, although it still receives VRRP advertisements.
         let cluster_link = || probe(ID, "cluster-link", ProbeKind::Link { address: host.address });
         probes.extend((!host.service_addresses.is_empty()).then(cluster_link));
         probes
@@ -292,33 +299,33 @@ impl Monitoring for Vip {
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         // Reported by the agents of the hosts that do not hold the address. Without such hosts, there is no outside
         // view.
-        let unreached = |p: &Published<'_>| {
+        let is_unreachable = |p: &Published<'_>| {
             format!("max(quorate_probe_ok{{component=\"{ENDPOINT}\",name=\"{}\"}}) == 0", p.probe.name)
         };
         // The platform's ports are closed until it is installed. Its own alerts account for that, but this one cannot.
-        let ours = published(self.0, cluster).into_iter().filter(|p| p.endpoint.ports_by == Owner::Quorate);
-        let expression = ours.map(|p| unreached(&p)).collect::<Vec<_>>().join(" or ");
-        let mut watches = Vec::new();
+        let managed = published(self.0, cluster).into_iter().filter(|p| p.endpoint.ports_by == Owner::Quorate);
+        let expression = managed.map(|p| is_unreachable(&p)).collect::<Vec<_>>().join(" or ");
+        let mut rules = Vec::new();
         if !expression.is_empty() {
-            watches.push(AlertRule { name: "unreached", expression, hold_s: 15, critical: true });
+            rules.push(AlertRule { name: "unreached", expression, hold_s: 15, critical: true });
         }
         if cluster.vips().next().is_some() {
             let expression =
                 "quorate_vip_held == 1 and on (address) sum by (address) (quorate_vip_held) > 1".to_owned();
             // A handover overlaps for under a second, and the watchdog needs 30 s at most to resolve a hang.
-            watches.push(AlertRule { name: "several-holders", expression, hold_s: 60, critical: false });
+            rules.push(AlertRule { name: "several-holders", expression, hold_s: 60, critical: false });
         }
-        watches
+        rules
     }
 
     fn elections(&self, cluster: &Cluster) -> Vec<ElectionGroup> {
-        let choice = |(endpoint, vip): (&Endpoint, &model::Vip)| ElectionGroup {
+        let election = |(endpoint, vip): (&Endpoint, &model::Vip)| ElectionGroup {
             name: election_name(endpoint),
             verdict: health_check(self.0, cluster, endpoint).to_owned(),
             address: Some(vip.address),
             by_ports: endpoint.ports_by == Owner::Platform,
             candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), ports(endpoint)),
         };
-        managed_vips(cluster).filter(|(e, _)| !e.former).map(choice).collect()
+        managed_vips(cluster).filter(|(e, _)| !e.former).map(election).collect()
     }
 }

@@ -1,4 +1,4 @@
-//! What a host's keepalived supports.
+//! Features that depend on a host's keepalived version.
 
 use model::Engines;
 use wire::Fact;
@@ -13,7 +13,7 @@ pub(super) fn query() -> Query<Versions> {
     query::packages(vec![PACKAGE.to_owned()])
 }
 
-/// Before the package is installed, preflight has the version that the host would get.
+/// If the package is not installed yet, this uses the candidate version that preflight found.
 pub(super) fn has_down_timer(at: HostFacts<'_>) -> bool {
     let lacks =
         |fact: &Fact| matches!(fact, Fact::Packages(all) if all.get(PACKAGE).is_some_and(|v| predates_down_timer(v)));
@@ -29,7 +29,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_down_timer_needs_2_2_3() {
+    fn the_down_timer_needs_keepalived_2_2_3() {
         let versions = ["1:2.0.19-2", "1:2.1.5-0.2+deb11u1", "2.2.2-9", "2.2.3", "1:2.2.7-1+b2", "1:2.3.3-1"];
         assert_eq!(versions.map(predates_down_timer), [true, true, true, false, false, false]);
     }

@@ -28,7 +28,7 @@ fn endpoint_vips(cluster: &Cluster) -> impl Iterator<Item = &Vip> {
     cluster.vips().filter(|(endpoint, _)| endpoint.address_by == Owner::Quorate).map(|(_, vip)| vip)
 }
 
-/// Whether a stall of this watched unit affects the clients of a virtual IP that has this verdict.
+/// Whether a stall of this watched unit affects the clients of a virtual IP whose health check is `verdict`.
 pub fn vip_needs(verdict: &str, unit: &str) -> bool {
     matches!(
         (verdict, unit),
@@ -41,26 +41,33 @@ pub fn vip_needs(verdict: &str, unit: &str) -> bool {
 
 /// `None` if the host needs no watchdog.
 pub(crate) fn config(cluster: &Cluster, host: &Host) -> Option<Config> {
-    let here = |hosts: Vec<&Host>| hosts.iter().any(|other| other.name == host.name);
+    let includes_host = |hosts: Vec<&Host>| hosts.iter().any(|other| other.name == host.name);
     if !runs_on(&Watchdog, cluster, host) {
         return None;
     }
     let port = |port: u16| Wakeup::Tcp(SocketAddr::new(host.address, port));
     let has_page = placement::has_page(cluster, host);
     let units = [
-        (vip::UNIT, here(vip::hosts(cluster)).then_some(Wakeup::Timer)),
+        (vip::UNIT, includes_host(vip::hosts(cluster)).then_some(Wakeup::Timer)),
         (units::BALANCER, runs_on(&balancer::Balancer, cluster, host).then(|| Wakeup::Unix(balancer::SOCKET.into()))),
-        (units::GATEWAY, (here(placement::hosts(cluster)) && !has_page).then(|| Wakeup::Unix(proxy::SOCKET.into()))),
+        (
+            units::GATEWAY,
+            (includes_host(placement::hosts(cluster)) && !has_page).then(|| Wakeup::Unix(proxy::SOCKET.into())),
+        ),
         (page::UNIT, page::ports(cluster).first().copied().filter(|_| has_page).map(port)),
-        (units::BOOTSTRAP, pair::service(cluster).filter(|_| here(cluster.bootstrap_hosts())).map(|it| port(it.port))),
-        (units::KUBE_BALANCER, here(cluster.nodes()).then_some(Wakeup::Tcp(kubernetes::BALANCER))),
+        (
+            units::BOOTSTRAP,
+            pair::service(cluster).filter(|_| includes_host(cluster.bootstrap_hosts())).map(|it| port(it.port)),
+        ),
+        (units::KUBE_BALANCER, includes_host(cluster.nodes()).then_some(Wakeup::Tcp(kubernetes::BALANCER))),
     ];
     let units: BTreeMap<_, _> =
         units.into_iter().filter_map(|(unit, wakeup)| Some((unit.to_owned(), wakeup?))).collect();
-    let of_endpoints = endpoint_vips(cluster).filter(|vip| vip.candidates.contains(&host.name)).map(|vip| vip.address);
+    let endpoint_addresses =
+        endpoint_vips(cluster).filter(|vip| vip.candidates.contains(&host.name)).map(|vip| vip.address);
     let services = cluster.services.iter().filter(|service| service.hosts().contains(&host.name));
     let virtual_ips: BTreeSet<_> =
-        of_endpoints.chain(services.filter_map(|service| Some(service.vip?.addr()))).collect();
+        endpoint_addresses.chain(services.filter_map(|service| Some(service.vip?.addr()))).collect();
     let service_addresses = links::service_addresses(cluster, host, virtual_ips.iter().copied());
     Some(Config { address: host.address, virtual_ips, service_addresses, units })
 }
@@ -86,15 +93,15 @@ const DESCRIPTOR: Descriptor = Descriptor {
     ..Descriptor::stateless(ID, Rollout::NonDisruptive)
 };
 
-/// It has no rules and no verdict: clients do not depend on it, so neither the guard nor a health check does.
+/// The watchdog has no failure rules and no health check, because clients do not depend on it.
 impl Component for Watchdog {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         let proxies =
             [balancer::Balancer.hosts(cluster), placement::hosts(cluster), cluster.bootstrap_hosts(), cluster.nodes()];
         let names = proxies.into_iter().flatten().map(|host| &host.name);
-        let of_endpoints = endpoint_vips(cluster).flat_map(|vip| &vip.candidates);
-        let of_services = cluster.services.iter().filter(|service| service.vip.is_some()).flat_map(Service::hosts);
-        named_hosts(cluster, names.chain(of_endpoints).chain(of_services))
+        let vip_candidates = endpoint_vips(cluster).flat_map(|vip| &vip.candidates);
+        let service_hosts = cluster.services.iter().filter(|service| service.vip.is_some()).flat_map(Service::hosts);
+        named_hosts(cluster, names.chain(vip_candidates).chain(service_hosts))
     }
 }
 

@@ -25,7 +25,7 @@ pub fn schema_violations(file: &str, text: &str) -> Vec<String> {
     compare(&serde_saphyr::from_str(types).unwrap(), &serde_saphyr::from_str(text).unwrap(), "")
 }
 
-fn compare(wanted: &Value, found: &Value, path: &str) -> Vec<String> {
+fn compare(schema: &Value, found: &Value, path: &str) -> Vec<String> {
     let fits = |kind: &str| match kind {
         "any" => true,
         "text" => found.is_string(),
@@ -33,23 +33,23 @@ fn compare(wanted: &Value, found: &Value, path: &str) -> Vec<String> {
         "flag" => found.is_boolean(),
         value => found == value,
     };
-    match (wanted, found) {
+    match (schema, found) {
         (Value::String(kinds), _) if kinds.split(" | ").any(fits) => vec![],
         (Value::Array(item), Value::Array(items)) => items.iter().flat_map(|it| compare(&item[0], it, path)).collect(),
-        (Value::Object(keys), Value::Object(given)) => {
-            let missing = keys.keys().filter_map(|key| key.strip_suffix('!')).filter(|key| !given.contains_key(*key));
-            let each = given.iter().flat_map(|(key, value)| match keys.get(key).or(keys.get(&format!("{key}!"))) {
-                Some(wanted) => compare(wanted, value, &format!("{path}.{key}")),
+        (Value::Object(keys), Value::Object(fields)) => {
+            let missing = keys.keys().filter_map(|key| key.strip_suffix('!')).filter(|key| !fields.contains_key(*key));
+            let nested = fields.iter().flat_map(|(key, value)| match keys.get(key).or(keys.get(&format!("{key}!"))) {
+                Some(schema) => compare(schema, value, &format!("{path}.{key}")),
                 None => vec![format!("{path}.{key} is not read")],
             });
-            missing.map(|key| format!("{path}.{key} is missing")).chain(each).collect()
+            missing.map(|key| format!("{path}.{key} is missing")).chain(nested).collect()
         }
         _ => vec![format!("{path} is {found}")],
     }
 }
 
 #[test]
-fn a_key_that_is_missing_unknown_or_of_another_type_is_found() {
+fn missing_unknown_and_mistyped_keys_are_schema_violations() {
     assert_eq!(
         schema_violations("cluster.yml", "nodes: [{ address: a, port: 22, role: [etcd, master], ip: b }]"),
         [".nodes.user is missing", ".nodes.ip is not read", ".nodes.port is 22", ".nodes.role is \"master\""]

@@ -51,18 +51,18 @@ fn documents(keys: &str) -> Vec<Value> {
         Facts { answers: [(FactQuery::Kubernetes.key(), Fact::Kubernetes(Box::default()))].into(), ..Facts::default() };
     let kubelet = components::by_id("kubelet").unwrap().desired(HostFacts { cluster: &cluster, host, facts: &bare });
     let view = ClusterFacts { cluster: &cluster, facts: &[(host.name.clone(), bare)].into(), recover_with: None };
-    let acts = components::by_id("kubernetes").unwrap().membership().plan(view).then.into_values().flatten();
+    let actions = components::by_id("kubernetes").unwrap().membership().plan(view).then.into_values().flatten();
     let text = |resource| match resource {
         Resource::Kubernetes(Work::Master { master, .. }) => Some(master.kubeadm),
         Resource::File { path, content, .. } if path.ends_with("kubelet.yaml") => Some(content),
         _ => None,
     };
-    let texts: Vec<_> = acts.chain(kubelet).filter_map(text).collect();
+    let texts: Vec<_> = actions.chain(kubelet).filter_map(text).collect();
     texts.iter().flat_map(|text| text.split("\n---\n")).map(|text| serde_saphyr::from_str(text).unwrap()).collect()
 }
 
 #[test]
-fn the_configuration_of_new_releases_fits_the_published_types() {
+fn kubeadm_config_from_1_31_matches_the_upstream_schema() {
     for minor in 31..=*model::Kubernetes::MINORS.end() {
         for more in ["", ", networkPlugin: none, etcd: shared, imageRepository: '10.0.0.9:5000'"] {
             let documents = documents(&format!("1.{minor}.1{more}"));
@@ -72,7 +72,7 @@ fn the_configuration_of_new_releases_fits_the_published_types() {
 }
 
 #[test]
-fn the_configuration_of_older_releases_does_not_fit_the_published_types() {
+fn the_schema_check_rejects_old_extra_args_and_unknown_fields() {
     let mut earlier = documents("1.30.1").remove(0);
     (earlier["apiVersion"], earlier["networking"]["podsSubnet"]) = (json!("kubeadm.k8s.io/v1beta4"), json!("a"));
     let mut found = check(&earlier);

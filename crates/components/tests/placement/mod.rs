@@ -1,4 +1,4 @@
-//! API objects in, the failure tolerance of workloads out.
+//! Derives the failure tolerance of workloads from Kubernetes API objects.
 
 use components::Capability;
 use components::placement::{self, Collector, Placement};
@@ -83,7 +83,7 @@ fn cloudpods() -> Vec<Value> {
 }
 
 #[test]
-fn real_objects_show_each_way_to_depend_on_a_node() {
+fn captured_api_objects_reveal_each_kind_of_node_dependency() {
     let objects: Vec<Value> = CAPTURED.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let placement = assess(KUBERNETES, &objects, &[]);
     assert_eq!(
@@ -136,7 +136,7 @@ fn four_minio_members_on_three_hosts_tolerate_no_failure() {
 }
 
 #[test]
-fn pods_on_an_unreachable_host_are_not_counted_and_the_read_quorum_is_still_protected() {
+fn pods_on_unreachable_hosts_do_not_count_towards_the_protected_read_quorum() {
     let placement = assess(CLOUDPODS, &cloudpods(), &["node1"]);
     assert_eq!(placement.lost_quorums().unwrap().args["workloads"], "onecloud-minio/minio");
     let (is_refused, notes) = stop(&placement, &["node3"], &[]);
@@ -225,7 +225,7 @@ fn a_pod_is_pinned_if_no_other_node_admits_it() {
 }
 
 #[test]
-fn budgets_and_annotations_define_quorums() {
+fn pod_disruption_budgets_and_annotations_define_quorums() {
     let (deployment, set) = (("ReplicaSet", "a-hash"), ("StatefulSet", "a"));
     for (namespace, owner, annotation, expected, is_refused) in [
         ("rbd-system", deployment, None, "a 0 Interrupted [node1] [budget]", false),

@@ -1,7 +1,7 @@
 //! Checks a history for lost and unexpected writes, inconsistent reads, concurrent writers and outages.
 //!
 //! The checker has no I/O and no knowledge of the engines. It assumes only that an operation took effect between its
-//! start and its end, measured by one clock. If that does not order two operations, it reports nothing.
+//! start and its end, measured by one clock. Operations that overlap in time may take effect in either order.
 
 mod overlap;
 mod reads;
@@ -21,10 +21,10 @@ pub use service::{Gap, Lag, Service, Tally, tally};
 pub use spread::{Spread, percentile};
 pub use writes::{Lost, Repeated, UnexpectedValue, UnknownWrites};
 
-/// It stores only the latest value, so only [`register`] checks its operations.
+/// The capability whose workload is a single register that stores only the latest value. [`register`] checks it.
 const REGISTER_CAPABILITY: Capability = Capability::Platform;
 
-/// The result of a check. [`Findings::faults`] summarizes the anomalies.
+/// The result of a check. [`Findings::anomaly_kinds`] summarizes the anomalies.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Findings {
@@ -77,23 +77,22 @@ pub enum Contradiction {
     TwoWriters,
 }
 
-/// Checks a history, and compares it with the final state `last`. Without `last`, as while the workload is running,
-/// lost, duplicate and unexpected writes are not checked.
-pub fn check(history: &History, last: Option<&FinalState>) -> Findings {
+/// Checks a history, and compares it with `final_state`. Without that, as while the workload is running, lost,
+/// duplicate and unexpected writes are not checked.
+pub fn check(history: &History, final_state: Option<&FinalState>) -> Findings {
     let mut findings = Findings { overlaps: overlap::find(history, HANDOVER), ..Findings::default() };
-    let ledger = writes::WriteIndex::new(history);
-    if let Some(last) = last {
-        ledger.compare(last, &mut findings);
+    let write_index = writes::WriteIndex::new(history);
+    if let Some(final_state) = final_state {
+        write_index.compare(final_state, &mut findings);
     }
-    reads::check(history, &ledger, &mut findings);
-    register::check(history, &ledger, last.is_some(), &mut findings);
+    reads::check(history, &write_index, &mut findings);
+    register::check(history, &write_index, final_state.is_some(), &mut findings);
     findings.services = service::measure_all(history);
     findings.lags = service::lags(history);
     findings
 }
 
 impl Findings {
-    /// The kinds of anomalies that were found.
     pub fn faults(&self) -> Vec<Contradiction> {
         [
             (Contradiction::Lost, self.lost.is_empty()),

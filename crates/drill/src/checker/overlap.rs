@@ -28,7 +28,7 @@ pub struct Overlap {
     pub writes: usize,
 }
 
-pub(super) fn find(history: &History, handover: u64) -> Vec<Overlap> {
+pub(super) fn find(history: &History, min_failback_us: u64) -> Vec<Overlap> {
     let mut hosts: BTreeMap<&str, Vec<&Operation>> = BTreeMap::new();
     for (_, write) in history.of(Capability::Database).filter(|(_, o)| o.written().is_some()) {
         if let Some(host) = write.by() {
@@ -40,7 +40,7 @@ pub(super) fn find(history: &History, handover: u64) -> Vec<Overlap> {
     let mut found: BTreeMap<(&str, &str), Overlap> = BTreeMap::new();
     for (host, writes) in &hosts {
         for (other, times) in times.iter().filter(|(o, _)| o != host) {
-            for write in writes.iter().filter(|w| times.idle_time_around(w).is_some_and(|s| s < handover)) {
+            for write in writes.iter().filter(|w| times.idle_time_around(w).is_some_and(|s| s < min_failback_us)) {
                 let pair = (*host.min(other), *host.max(other));
                 let overlap = found.entry(pair).or_insert_with(|| Overlap {
                     hosts: (pair.0.to_owned(), pair.1.to_owned()),

@@ -61,39 +61,39 @@ struct ReadChecker<'l, 'h> {
 
 impl ReadChecker<'_, '_> {
     fn highest(&mut self, capability: Capability, read: &Operation, writer: u16, saw: u64, findings: &mut Findings) {
-        let misread =
+        let anomaly =
             |sequence| ReadAnomaly { value: Value { writer, sequence }, saw, ..ReadAnomaly::new(capability, read) };
         if saw > 0 && !self.could_exist(Value { writer, sequence: saw }, read) {
-            findings.phantoms.push(misread(saw));
+            findings.phantoms.push(anomaly(saw));
             return;
         }
-        let known = self.known_before(writer, read.sent);
-        let mark = self.marks.entry((read.client, writer)).or_default();
-        if saw < *mark {
-            findings.went_back.push(misread(*mark));
-        } else if saw < known {
-            findings.stale.push(misread(known));
+        let acknowledged = self.known_before(writer, read.sent);
+        let highest_seen = self.marks.entry((read.client, writer)).or_default();
+        if saw < *highest_seen {
+            findings.went_back.push(anomaly(*highest_seen));
+        } else if saw < acknowledged {
+            findings.stale.push(anomaly(acknowledged));
         }
-        // Lower the mark as well, or every later read would be reported again.
-        *mark = saw;
+        // Store a lower value too, or every later read would be reported again.
+        *highest_seen = saw;
         if saw > 0 {
             self.seen.insert((read.client, Value { writer, sequence: saw }));
         }
     }
 
     fn times(&mut self, capability: Capability, read: &Operation, value: Value, saw: u64, findings: &mut Findings) {
-        let misread = || ReadAnomaly { value, saw: 0, ..ReadAnomaly::new(capability, read) };
+        let anomaly = || ReadAnomaly { value, saw: 0, ..ReadAnomaly::new(capability, read) };
         if saw == 0 {
             let write = self.ledger.get(value).filter(|w| w.good() && w.ended < read.sent);
             if self.seen.remove(&(read.client, value)) {
-                findings.went_back.push(misread());
+                findings.went_back.push(anomaly());
             } else if write.is_some() && !self.lost.contains(&value) {
-                findings.stale.push(misread());
+                findings.stale.push(anomaly());
             }
             return;
         }
         if !self.could_exist(value, read) {
-            findings.phantoms.push(ReadAnomaly { saw: value.sequence, ..misread() });
+            findings.phantoms.push(ReadAnomaly { saw: value.sequence, ..anomaly() });
             return;
         }
         self.seen.insert((read.client, value));
@@ -109,7 +109,7 @@ impl ReadChecker<'_, '_> {
 
     /// The writer's highest sequence number that was acknowledged before `time`.
     fn known_before(&mut self, writer: u16, time: u64) -> u64 {
-        let known = self.known.entry(writer).or_insert_with(|| {
+        let acknowledged = self.known.entry(writer).or_insert_with(|| {
             let mut ends: Vec<_> = self
                 .ledger
                 .acknowledged(writer)
@@ -117,15 +117,15 @@ impl ReadChecker<'_, '_> {
                 .map(|(v, o)| (o.ended, v.sequence))
                 .collect();
             ends.sort_unstable();
-            let mut reach = 0;
+            let mut highest = 0;
             for (_, sequence) in &mut ends {
-                reach = reach.max(*sequence);
-                *sequence = reach;
+                highest = highest.max(*sequence);
+                *sequence = highest;
             }
             ends
         });
-        let before = known.partition_point(|(ended, _)| *ended < time);
-        before.checked_sub(1).and_then(|last| known.get(last)).map_or(0, |(_, reach)| *reach)
+        let before = acknowledged.partition_point(|(ended, _)| *ended < time);
+        before.checked_sub(1).and_then(|last| acknowledged.get(last)).map_or(0, |(_, highest)| *highest)
     }
 }
 

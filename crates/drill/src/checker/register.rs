@@ -1,4 +1,5 @@
-//! The platform stores only the latest value, so its writes are compared with the reads that follow them.
+//! Checks the platform's workload as a register: it stores only the latest value, so each write is compared with the
+//! reads that follow it.
 
 use super::writes::WriteIndex;
 use super::{Findings, Lost, REGISTER_CAPABILITY, ReadAnomaly, Unread, highest};
@@ -6,7 +7,7 @@ use crate::history::{Act, History, Outcome, Value};
 
 /// A write is lost if the last read before the next acknowledged write misses it. Earlier reads that miss it are stale.
 /// One thread writes and reads, so the operations do not overlap.
-pub(super) fn check(history: &History, ledger: &WriteIndex<'_>, has_ended: bool, findings: &mut Findings) {
+pub(super) fn check(history: &History, write_index: &WriteIndex<'_>, has_ended: bool, findings: &mut Findings) {
     let mut operations: Vec<_> = history.of(REGISTER_CAPABILITY).map(|(_, it)| it).filter(|it| it.good()).collect();
     operations.sort_by_key(|it| it.sent);
     let groups: Vec<_> = operations.chunk_by(|_, next| next.written().is_none()).collect();
@@ -16,7 +17,7 @@ pub(super) fn check(history: &History, ledger: &WriteIndex<'_>, has_ended: bool,
         for read in group.iter() {
             let Act::Highest { saw, .. } = &read.act else { continue };
             let saw = highest(saw, value.writer);
-            let misread = |value| ReadAnomaly {
+            let anomaly = |value| ReadAnomaly {
                 capability: REGISTER_CAPABILITY,
                 reader: read.client,
                 sent: read.sent,
@@ -25,13 +26,13 @@ pub(super) fn check(history: &History, ledger: &WriteIndex<'_>, has_ended: bool,
                 saw,
             };
             let seen = Value { sequence: saw, ..value };
-            let source = ledger.get(seen).filter(|it| it.sent <= read.ended);
+            let source = write_index.get(seen).filter(|it| it.sent <= read.ended);
             if saw > 0 && source.is_none() {
-                findings.phantoms.push(misread(seen));
+                findings.phantoms.push(anomaly(seen));
             }
             // A write without a response may take effect after a later one, and replace it.
             let missed = saw < value.sequence && !source.is_some_and(|it| matches!(it.outcome, Outcome::Unknown(_)));
-            misses.extend(missed.then(|| misread(value)));
+            misses.extend(missed.then(|| anomaly(value)));
             last_missed = Some(missed);
         }
         let is_complete = has_ended || index + 1 < groups.len();

@@ -10,7 +10,7 @@
 //!   because it says nothing about the service.
 //!
 //! An outage shorter than the interval between operations may be missed. An outage that only delays operations is not a
-//! gap, but shows in [`Service::slowest`] and [`Service::silence`].
+//! gap, but shows in [`Availability::slowest`] and [`Availability::silence`].
 
 use components::Capability;
 use serde::{Deserialize, Serialize};
@@ -47,7 +47,7 @@ pub struct Service {
 #[serde(rename_all = "camelCase")]
 pub struct Gap {
     pub start: u64,
-    /// `None`: it lasted until the history ended.
+    /// `None` if the outage lasted until the end of the history.
     pub end: Option<u64>,
     pub observed: u64,
     pub at_least: u64,
@@ -102,14 +102,14 @@ pub fn tally(history: &History, capability: Capability, from: u64, until: u64) -
         .partition(|o| o.good());
     failed.retain(|o| o.ended < until || good.is_empty());
     failed.sort_by_key(|o| o.sent);
-    let (mut silences, mut over) = (0, None);
+    let (mut failures, mut failure_end) = (0, None);
     for operation in failed {
-        if over.is_none_or(|over| operation.sent >= over) {
-            silences += 1;
-            over = Some(operation.ended);
+        if failure_end.is_none_or(|failure_end| operation.sent >= failure_end) {
+            failures += 1;
+            failure_end = Some(operation.ended);
         }
     }
-    Tally { good: good.len(), failed: silences }
+    Tally { good: good.len(), failed: failures }
 }
 
 pub(super) fn measure_all(history: &History) -> Vec<Service> {
@@ -128,15 +128,17 @@ fn measure(history: &History, capability: Capability, kind: Kind) -> Service {
 
     let clients = || history.clients.iter().filter(|c| belongs(c));
     let good: Vec<&Operation> = operations.iter().copied().filter(|o| o.good()).collect();
-    let took: Vec<u64> = good.iter().map(|o| o.ended.saturating_sub(o.sent)).collect();
+    let latencies: Vec<u64> = good.iter().map(|o| o.ended.saturating_sub(o.sent)).collect();
     // Exclude operations that waited for an outage to end.
     let first_failed = operations.iter().find(|o| o.failed()).map_or(u64::MAX, |o| o.sent);
-    let before: Vec<u64> =
+    let latencies_before_failure: Vec<u64> =
         good.iter().filter(|o| o.ended <= first_failed).map(|o| o.ended.saturating_sub(o.sent)).collect();
-    let usual = percentile(if before.is_empty() { &took } else { &before }, 99).unwrap_or(0);
+    let usual_latency =
+        percentile(if latencies_before_failure.is_empty() { &latencies } else { &latencies_before_failure }, 99)
+            .unwrap_or(0);
     let mut ends: Vec<u64> = good.iter().map(|o| o.ended).collect();
     ends.sort_unstable();
-    let gaps = gaps(&operations, usual, history.ended);
+    let gaps = gaps(&operations, usual_latency, history.ended);
     // An open gap also counts towards `silence`.
     let open = gaps
         .iter()
@@ -150,8 +152,8 @@ fn measure(history: &History, capability: Capability, kind: Kind) -> Service {
         failed: operations.len() - good.len(),
         interval: clients().map(|c| c.interval).min().unwrap_or(0) / clients().count().max(1) as u64,
         timeout: clients().map(|c| c.timeout).max().unwrap_or(0),
-        usual,
-        slowest: took.into_iter().max().unwrap_or(0),
+        usual: usual_latency,
+        slowest: latencies.into_iter().max().unwrap_or(0),
         silence: ends.windows(2).map(|w| w[1] - w[0]).chain(open).max().unwrap_or(0),
         total: gaps.iter().map(|g| g.observed).sum(),
         gaps,
@@ -159,7 +161,7 @@ fn measure(history: &History, capability: Capability, kind: Kind) -> Service {
 }
 
 /// Finds the gaps in `operations`, which must be sorted by start time.
-fn gaps(operations: &[&Operation], usual: u64, until: u64) -> Vec<Gap> {
+fn gaps(operations: &[&Operation], usual_latency: u64, until: u64) -> Vec<Gap> {
     // For each index, the earliest end of a successful operation at or after it.
     let mut next_good = vec![None; operations.len() + 1];
     for (index, operation) in operations.iter().enumerate().rev() {
@@ -189,7 +191,7 @@ fn gaps(operations: &[&Operation], usual: u64, until: u64) -> Vec<Gap> {
             }
         }
         let last = end.unwrap_or(until).max(first.sent);
-        let noticed = first.ended.min(first.sent.saturating_add(usual));
+        let noticed = first.ended.min(first.sent.saturating_add(usual_latency));
         gaps.push(Gap {
             start: first.sent,
             end,
@@ -208,8 +210,8 @@ pub(super) fn lags(history: &History) -> Vec<Lag> {
         .map(|c| Lag { client: u16::try_from(c).unwrap_or(u16::MAX), operations: 0, late: 0, worst: 0, unsent: 0 })
         .collect();
     for operation in &history.operations {
-        let place = usize::from(operation.client);
-        if let (Some(client), Some(lag)) = (history.clients.get(place), lags.get_mut(place)) {
+        let index = usize::from(operation.client);
+        if let (Some(client), Some(lag)) = (history.clients.get(index), lags.get_mut(index)) {
             lag.operations += 1;
             lag.late += usize::from(operation.late > client.interval);
             lag.worst = lag.worst.max(operation.late);

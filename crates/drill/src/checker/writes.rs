@@ -71,10 +71,10 @@ impl<'h> WriteIndex<'h> {
         self.writes.range(all).map(|(v, o)| (*v, *o)).filter(|(_, o)| o.good())
     }
 
-    pub fn compare(&self, last: &FinalState, findings: &mut Findings) {
+    pub fn compare(&self, final_state: &FinalState, findings: &mut Findings) {
         let capabilities: BTreeSet<Capability> =
             self.writes.values().filter_map(|o| self.history.client(o)).map(|c| c.capability).collect();
-        for copy in &last.copies {
+        for copy in &final_state.copies {
             if let Err(reason) = &copy.values {
                 findings.unread.push(Unread {
                     capability: copy.capability,
@@ -84,7 +84,7 @@ impl<'h> WriteIndex<'h> {
             }
         }
         for capability in capabilities.into_iter().filter(|it| *it != REGISTER_CAPABILITY) {
-            let copies: Vec<_> = last.copies.iter().filter(|c| c.capability == capability).collect();
+            let copies: Vec<_> = final_state.copies.iter().filter(|c| c.capability == capability).collect();
             if !copies.iter().any(|c| c.host.is_none()) {
                 let reason = "it was not read back in the end".to_owned();
                 findings.unread.push(Unread { capability, host: None, reason });
@@ -102,16 +102,16 @@ impl<'h> WriteIndex<'h> {
             if self.history.client(write).is_none_or(|c| c.capability != capability) {
                 continue;
             }
-            let lacking = || copies.iter().filter(|c| !c.values.contains_key(value));
+            let missing_copies = || copies.iter().filter(|c| !c.values.contains_key(value));
             match &write.outcome {
                 Outcome::Acknowledged { by } => {
-                    let missing_in: Vec<_> = lacking().map(|c| c.host.map(str::to_owned)).collect();
+                    let missing_in: Vec<_> = missing_copies().map(|c| c.host.map(str::to_owned)).collect();
                     if !missing_in.is_empty() {
                         let (value, acknowledged, by) = (*value, write.ended, by.clone());
                         findings.lost.push(Lost { capability, value, acknowledged, by, missing_in });
                     }
                 }
-                Outcome::Unknown(_) if lacking().count() < copies.len() => unknown.written += 1,
+                Outcome::Unknown(_) if missing_copies().count() < copies.len() => unknown.written += 1,
                 Outcome::Unknown(_) => unknown.not_written += 1,
                 Outcome::Refused(_) | Outcome::Unsent => {}
             }
@@ -120,8 +120,8 @@ impl<'h> WriteIndex<'h> {
 
         let mut stored: BTreeMap<Value, u64> = BTreeMap::new();
         for (value, times) in copies.iter().flat_map(|c| &c.values) {
-            let most = stored.entry(*value).or_default();
-            *most = (*most).max(*times);
+            let max_count = stored.entry(*value).or_default();
+            *max_count = (*max_count).max(*times);
         }
         for (value, times) in stored {
             let write = self.get(value).filter(|w| self.history.client(w).is_some_and(|c| c.capability == capability));
@@ -136,7 +136,7 @@ impl<'h> WriteIndex<'h> {
     }
 }
 
-/// A copy that could be read.
+/// A readable copy of the data, with the number of occurrences of each value.
 struct CountedCopy<'c> {
     host: Option<&'c str>,
     values: BTreeMap<Value, u64>,

@@ -46,11 +46,12 @@ impl HolderSampler {
     /// Starts sampling. `now` is the time on the clients' clock.
     pub fn start(runtime: &Handle, cluster: &Cluster, fleet: &Fleet, now: u64) -> Self {
         let samples: Arc<Mutex<Vec<Sample>>> = Arc::default();
-        let (into, links, probes, begun) = (Arc::clone(&samples), fleet.links.clone(), probes(cluster), Instant::now());
+        let (collected, links, probes, begun) =
+            (Arc::clone(&samples), fleet.links.clone(), probes(cluster), Instant::now());
         let task = runtime.spawn(async move {
             loop {
                 let sample = sample(&links, &probes, now, begun).await;
-                into.lock().unwrap_or_else(PoisonError::into_inner).push(sample);
+                collected.lock().unwrap_or_else(PoisonError::into_inner).push(sample);
                 tokio::time::sleep(INTERVAL).await;
             }
         });
@@ -71,13 +72,13 @@ impl HolderSampler {
 }
 
 impl Samples {
-    pub fn observation(&self, span: &TrialTimes) -> HolderObservation {
-        let apart = |s: &Sample| s.at >= span.injected && s.at < span.undone;
+    pub fn observation(&self, times: &TrialTimes) -> HolderObservation {
+        let during_fault = |s: &Sample| s.at >= times.injected && s.at < times.undone;
         HolderObservation {
             samples: self.0.len() as u64,
-            two_ms: self.longest_overlap_ms(|s| !apart(s)),
-            two_apart_ms: self.longest_overlap_ms(apart),
-            at_fault: self.before(span.injected),
+            two_ms: self.longest_overlap_ms(|s| !during_fault(s)),
+            two_apart_ms: self.longest_overlap_ms(during_fault),
+            at_fault: self.before(times.injected),
         }
     }
 
@@ -105,11 +106,11 @@ impl Samples {
 }
 
 fn probes(cluster: &Cluster) -> BTreeMap<HostName, Vec<Probe>> {
-    let of = |host: &model::Host| {
+    let host_probes = |host: &model::Host| {
         let vips =
             cluster.vips().filter(|(e, v)| e.address_by == model::Owner::Quorate && v.candidates.contains(&host.name));
-        let of_services = cluster.service_vips().filter(|(service, _)| service.hosts().contains(&host.name));
-        let addresses = vips.map(|(_, vip)| vip.address).chain(of_services.map(|(_, vip)| vip));
+        let service_vips = cluster.service_vips().filter(|(service, _)| service.hosts().contains(&host.name));
+        let addresses = vips.map(|(_, vip)| vip.address).chain(service_vips.map(|(_, vip)| vip));
         let probe = |address: IpAddr| Probe {
             component: "vip".to_owned(),
             name: address.to_string(),
@@ -117,16 +118,16 @@ fn probes(cluster: &Cluster) -> BTreeMap<HostName, Vec<Probe>> {
         };
         addresses.map(probe).collect()
     };
-    cluster.hosts.iter().map(|h| (h.name.clone(), of(h))).collect()
+    cluster.hosts.iter().map(|h| (h.name.clone(), host_probes(h))).collect()
 }
 
 async fn sample(
     links: &BTreeMap<HostName, Link>,
     probes: &BTreeMap<HostName, Vec<Probe>>,
-    zero: u64,
-    begun: Instant,
+    clock_offset: u64,
+    started: Instant,
 ) -> Sample {
-    let at = zero + u64::try_from(begun.elapsed().as_micros()).unwrap_or(u64::MAX);
+    let at = clock_offset + u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
     let answers = runner::connection::fleet::call_each(links, TIMEOUT, |host| {
         let probes = probes.get(host).filter(|p| !p.is_empty())?.clone();
         Some(runner::connection::call::probe(probes))
@@ -185,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn consecutive_samples_count_from_the_first_to_the_last() {
+    fn an_overlap_lasts_from_the_first_to_the_last_sample_with_two_holders() {
         assert_eq!(two(&[(0, &[(A, 2)]), (150, &[(A, 2)]), (310, &[(A, 3)]), (450, &[(A, 1)])]), (310, 0));
     }
 

@@ -33,53 +33,56 @@ impl Conductor<'_> {
         token: u64,
         drill: &str,
     ) -> Result<ActiveFaults, Note> {
-        let of = |wanted: InjectionMethod| -> Vec<String> {
+        let hosts_with = |wanted: InjectionMethod| -> Vec<String> {
             trial.faults.iter().filter(|s| s.how == wanted).map(|s| s.host.to_string()).collect()
         };
-        let halt = |how, fault: fn(Vec<String>) -> LabFault| Some(of(how)).filter(|hosts| !hosts.is_empty()).map(fault);
+        let halt = |how, fault: fn(Vec<String>) -> LabFault| {
+            Some(hosts_with(how)).filter(|hosts| !hosts.is_empty()).map(fault)
+        };
         let halted = halt(InjectionMethod::Kill, LabFault::PowerOff)
             .into_iter()
             .chain(halt(InjectionMethod::Pause, LabFault::Pause));
         let cut = trial.partition.as_ref().filter(|_| self.lab.is_some()).map(lab_partition);
-        let mut broken = ActiveFaults { halted: halted.collect(), cut, supervisors: vec![], injected: vec![] };
+        let mut active = ActiveFaults { halted: halted.collect(), cut, supervisors: vec![], injected: vec![] };
         // A host behind the lab's partition is unreachable, so its faults must be injected first.
-        let behind = |s: &HostFault| trial.partition.as_ref().is_some_and(|partition| partition.near.contains(&s.host));
-        let outcome = if broken.cut.is_some() && trial.faults.iter().any(behind) {
-            self.inject_on_hosts(fleet, trial, token, drill, &mut broken)
-                .and_then(|()| self.inject_from_lab(&mut broken))
+        let is_behind_partition =
+            |s: &HostFault| trial.partition.as_ref().is_some_and(|partition| partition.near.contains(&s.host));
+        let outcome = if active.cut.is_some() && trial.faults.iter().any(is_behind_partition) {
+            self.inject_on_hosts(fleet, trial, token, drill, &mut active)
+                .and_then(|()| self.inject_from_lab(&mut active))
         } else {
-            self.inject_from_lab(&mut broken)
-                .and_then(|()| self.inject_on_hosts(fleet, trial, token, drill, &mut broken))
+            self.inject_from_lab(&mut active)
+                .and_then(|()| self.inject_on_hosts(fleet, trial, token, drill, &mut active))
         };
         match outcome {
-            Ok(()) => Ok(broken),
+            Ok(()) => Ok(active),
             Err(note) => {
-                let left = self.undo(fleet, broken);
-                if left.is_empty() {
+                let undo_errors = self.undo(fleet, active);
+                if undo_errors.is_empty() {
                     return Err(note);
                 }
                 let seconds = self.settings.undo_after_ms / 1000;
                 Err(Note::new("drill-half-broken")
                     .with_note("error", &note)
-                    .with("left", left.join("; "))
+                    .with("left", undo_errors.join("; "))
                     .with("seconds", seconds))
             }
         }
     }
 
     /// Kills, pauses and partitions test hosts from outside.
-    fn inject_from_lab(&mut self, broken: &mut ActiveFaults) -> Result<(), Note> {
-        if broken.halted.is_empty() && broken.cut.is_none() {
+    fn inject_from_lab(&mut self, active: &mut ActiveFaults) -> Result<(), Note> {
+        if active.halted.is_empty() && active.cut.is_none() {
             return Ok(());
         }
         let after = Duration::from_millis(self.settings.undo_after_ms);
         let lab = self.lab.as_mut().ok_or_else(|| Note::new("drill-no-lab"))?;
         let failed = |e: String| Note::new("drill-not-broken").with("error", e);
         // Schedule every undo before injecting anything.
-        for fault in broken.halted.iter().chain(&broken.cut) {
-            broken.supervisors.push(lab.schedule_undo(fault, after).map_err(failed)?);
+        for fault in active.halted.iter().chain(&active.cut) {
+            active.supervisors.push(lab.schedule_undo(fault, after).map_err(failed)?);
         }
-        broken.cut.iter().chain(&broken.halted).try_for_each(|fault| lab.inject(fault)).map_err(failed)
+        active.cut.iter().chain(&active.halted).try_for_each(|fault| lab.inject(fault)).map_err(failed)
     }
 
     /// Injects all other faults through the hosts' helpers.
@@ -89,39 +92,39 @@ impl Conductor<'_> {
         trial: &Trial,
         token: u64,
         drill: &str,
-        broken: &mut ActiveFaults,
+        active: &mut ActiveFaults,
     ) -> Result<(), Note> {
-        let mut orders = Vec::new();
-        let mut strikes = trial.faults.clone();
+        let mut injections = Vec::new();
+        let mut host_faults = trial.faults.clone();
         if let (Some(partition), None) = (&trial.partition, &self.lab) {
-            strikes.extend(self.host_partition(partition));
+            host_faults.extend(self.host_partition(partition));
         }
-        for (place, strike) in strikes.iter().enumerate() {
-            let InjectionMethod::Fault(fault) = &strike.how else { continue };
-            if !is_connected(fleet, &strike.host) {
+        for (index, host_fault) in host_faults.iter().enumerate() {
+            let InjectionMethod::Fault(fault) = &host_fault.how else { continue };
+            if !is_connected(fleet, &host_fault.host) {
                 let unknown =
-                    || Note::new(code::HOST_UNREACHABLE).with("host", &strike.host).with("error", "no connection");
-                return Err(fleet.absent.get(&strike.host).cloned().unwrap_or_else(unknown));
+                    || Note::new(code::HOST_UNREACHABLE).with("host", &host_fault.host).with("error", "no connection");
+                return Err(fleet.absent.get(&host_fault.host).cloned().unwrap_or_else(unknown));
             }
             let injection = Injection {
-                id: format!("{drill}-{place}"),
+                id: format!("{drill}-{index}"),
                 cluster: self.cluster.name.clone(),
                 token,
-                fault: self.exempt_own_ssh(fault, &strike.host),
+                fault: self.exempt_own_ssh(fault, &host_fault.host),
                 undo_after_ms: self.settings.undo_after_ms,
             };
-            broken.injected.push((strike.host.clone(), injection.id.clone()));
-            orders.push((strike.host.clone(), injection));
+            active.injected.push((host_fault.host.clone(), injection.id.clone()));
+            injections.push((host_fault.host.clone(), injection));
         }
         let answers = self.runtime.block_on(async {
             let mut tasks = tokio::task::JoinSet::new();
-            for (host, injection) in orders {
+            for (host, injection) in injections {
                 let Some(link) = fleet.links.get(&host).cloned() else { continue };
                 // A host that is reset cannot respond.
-                let silent = matches!(injection.fault, Fault::Reset);
+                let is_reset = matches!(injection.fault, Fault::Reset);
                 tasks.spawn(async move {
                     let answer = link.call(runner::connection::call::inject(injection), REQUEST_TIMEOUT).await;
-                    if silent { Ok(()) } else { answer }
+                    if is_reset { Ok(()) } else { answer }
                 });
             }
             tasks.join_all().await
@@ -147,30 +150,30 @@ impl Conductor<'_> {
         let addresses = |hosts: &[HostName]| -> Vec<IpAddr> {
             hosts.iter().filter_map(|h| self.cluster.host(h)).flat_map(model::Host::own_addresses).collect()
         };
-        let strike = |host: &HostName, from: Vec<IpAddr>| HostFault {
+        let cut_from = |host: &HostName, from: Vec<IpAddr>| HostFault {
             host: host.clone(),
             how: InjectionMethod::Fault(Fault::Cut(Cut { from, direction: Direction::Both, except_ssh_of: None })),
         };
         let near = partition.near.iter().map(|host| {
-            let us = self.cluster.host(host).and_then(|h| own_address_towards(h.ssh_address()));
-            strike(host, addresses(&partition.far).into_iter().chain(us).collect())
+            let own_address = self.cluster.host(host).and_then(|h| own_address_towards(h.ssh_address()));
+            cut_from(host, addresses(&partition.far).into_iter().chain(own_address).collect())
         });
-        let far = partition.far.iter().map(|host| strike(host, addresses(&partition.near)));
+        let far = partition.far.iter().map(|host| cut_from(host, addresses(&partition.near)));
         near.chain(far).collect()
     }
 
     /// Reverts all faults. Returns a message for each one that could not be reverted.
-    pub(super) fn undo(&mut self, fleet: &Fleet, broken: ActiveFaults) -> Vec<String> {
-        let mut left = Vec::new();
+    pub(super) fn undo(&mut self, fleet: &Fleet, active: ActiveFaults) -> Vec<String> {
+        let mut errors = Vec::new();
         if let Some(lab) = self.lab.as_mut() {
-            left.extend(broken.halted.iter().rev().chain(&broken.cut).filter_map(|fault| lab.undo(fault).err()));
+            errors.extend(active.halted.iter().rev().chain(&active.cut).filter_map(|fault| lab.undo(fault).err()));
         }
-        if left.is_empty() {
-            left.extend(broken.supervisors.into_iter().filter_map(|cancel| cancel().err()));
+        if errors.is_empty() {
+            errors.extend(active.supervisors.into_iter().filter_map(|cancel| cancel().err()));
         }
         let answers = self.runtime.block_on(async {
             let mut tasks = tokio::task::JoinSet::new();
-            for (host, id) in broken.injected {
+            for (host, id) in active.injected {
                 let Some(link) = fleet.links.get(&host).cloned() else { continue };
                 tasks.spawn(async move {
                     let answer = link.call(runner::connection::call::undo(id), UNDO_TIMEOUT).await;
@@ -180,8 +183,8 @@ impl Conductor<'_> {
             }
             tasks.join_all().await
         });
-        left.extend(answers.into_iter().flatten());
-        left
+        errors.extend(answers.into_iter().flatten());
+        errors
     }
 }
 

@@ -70,11 +70,11 @@ pub struct Conductor<'a> {
     pub lab: Option<Box<dyn crate::Lab>>,
     pub settings: Settings,
     pub pace: Pace,
-    /// Receives the predictions, histories and report.
+    /// The output directory for the predictions, histories and report.
     pub directory: PathBuf,
     /// The name of the run lock's holder, shown to other operators.
     pub holder: String,
-    /// No trial starts after this time. The remaining ones are not reported as untested.
+    /// No trial starts after this time. The remaining trials are not reported as untested.
     pub until: Option<Instant>,
     /// Stops the drill, after reverting the current fault.
     pub stop: CancellationToken,
@@ -94,7 +94,7 @@ const STEADY_TIMEOUT: Duration = Duration::from_secs(60);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(20);
 /// A capability counts as unavailable after this long without a successful operation.
 const OUTAGE_THRESHOLD: Duration = Duration::from_secs(1);
-/// The same for the platform, whose logins take seconds on a busy host.
+/// The outage threshold of the platform, whose logins take seconds on a busy host.
 const LOGIN_OUTAGE_THRESHOLD: Duration = Duration::from_secs(10);
 /// A stall that starts this shortly before the evaluation window counts as one inside it.
 const JUST_BEFORE_US: u64 = 3_000_000;
@@ -116,20 +116,20 @@ impl Conductor<'_> {
             trials: Vec::new(),
             not_tested,
         };
-        let of = predictions.len() * self.settings.rounds;
+        let total = predictions.len() * self.settings.rounds;
         'all: for round in 1..=self.settings.rounds {
             for prediction in &predictions {
                 let number = report.trials.len() + 1;
                 if self.is_stopped() || self.until.is_some_and(|end| Instant::now() >= end) {
                     break 'all;
                 }
-                (self.on_progress)(ProgressEvent::Begins { number, of, name: prediction.trial.name.clone() });
+                (self.on_progress)(ProgressEvent::Begins { number, of: total, name: prediction.trial.name.clone() });
                 let trial = self.trial(number, round, prediction.clone(), &mut report.not_tested);
                 (self.on_progress)(ProgressEvent::Ended { trial: Box::new(trial.clone()) });
                 // Inject no more faults into a cluster that has not recovered.
-                let go_on = trial.observation.as_ref().is_some_and(|o| o.whole_after_ms.is_some());
+                let has_recovered = trial.observation.as_ref().is_some_and(|o| o.whole_after_ms.is_some());
                 report.trials.push(trial);
-                if !go_on {
+                if !has_recovered {
                     break 'all;
                 }
             }
@@ -138,8 +138,8 @@ impl Conductor<'_> {
             return report;
         }
         let done = report.trials.len();
-        let left = (0..of).skip(done).map(|n| &predictions[n % predictions.len().max(1)]);
-        report.not_tested.extend(left.map(|p| NotTested {
+        let remaining = (0..total).skip(done).map(|n| &predictions[n % predictions.len().max(1)]);
+        report.not_tested.extend(remaining.map(|p| NotTested {
             what: p.trial.name.clone(),
             why: Note::new(if self.is_stopped() { "drill-stopped" } else { "drill-ended-early" }),
         }));
@@ -165,11 +165,11 @@ impl Conductor<'_> {
             });
             engines.entry(part.host).or_default().extend(packages);
         }
-        let look =
+        let package_queries =
             |host: &model::Host| engines.get(&host.name).cloned().map(wire::FactQuery::Packages).into_iter().collect();
         let seen = self
             .runtime
-            .block_on(runner::observe::facts::collect(self.cluster, &mut fleet, REQUEST_TIMEOUT, look))
+            .block_on(runner::observe::facts::collect(self.cluster, &mut fleet, REQUEST_TIMEOUT, package_queries))
             .facts;
         seen.iter().map(|(host, facts)| (host.to_string(), versions_of(facts))).collect()
     }
@@ -215,7 +215,7 @@ impl Conductor<'_> {
             .block_on(runner::observe::facts::collect(self.cluster, &mut fleet, REQUEST_TIMEOUT, |_| vec![]))
             .facts;
         let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
-        let held = self.runtime.block_on(runner::state::lock::RunLockGuard::take(
+        let run_lock = self.runtime.block_on(runner::state::lock::RunLockGuard::take(
             self.cluster,
             &fleet,
             &facts,
@@ -238,16 +238,16 @@ impl Conductor<'_> {
             Targets::from_cluster(self.cluster, &secrets, OffsetDateTime::now_utc(), resolve).map_err(no_clients)?;
         unreachable::omit_clients(&mut targets, not_tested, unreachable::closed_ports);
         unreachable::omit_platform(&mut targets, not_tested, Platform::try_login);
-        // Each further attempt would wait for the pods again.
+        // Do not retry the pods in later trials: each attempt would wait for their start timeout.
         if not_tested.iter().any(|it| it.why.code == code::DRILL_NO_PODS) {
             targets.omit_pods();
         }
         let name = format!("d{}-{number}", OffsetDateTime::now_utc().unix_timestamp());
-        let traces = WorkloadData::new(&name, &targets).map_err(no_clients)?;
+        let workload_data = WorkloadData::new(&name, &targets).map_err(no_clients)?;
         let workload = match Workload::start(&name, &targets, &self.pace) {
             Ok(workload) => workload,
             Err(error) => {
-                let _ = traces.clean_up();
+                let _ = workload_data.clean_up();
                 return Err(no_clients(error));
             }
         };
@@ -257,31 +257,31 @@ impl Conductor<'_> {
             targets.omit_pods();
         }
         let holders = HolderSampler::start(&self.runtime, self.cluster, &fleet, workload.now());
-        let asked = exercised(&targets);
-        let begun = self.warm_up(&workload, &asked).and_then(|()| {
+        let capabilities = exercised(&targets);
+        let injection = self.warm_up(&workload, &capabilities).and_then(|()| {
             (self.on_progress)(ProgressEvent::Steady);
             workload.mark("inject");
-            self.inject(&fleet, &prediction.trial, held.token, &name)
+            self.inject(&fleet, &prediction.trial, run_lock.token, &name)
         });
-        let broken = match begun {
-            Ok(broken) => broken,
+        let active_faults = match injection {
+            Ok(active_faults) => active_faults,
             Err(note) => {
                 workload.stop();
-                let _ = traces.clean_up();
-                self.runtime.block_on(held.release());
+                let _ = workload_data.clean_up();
+                self.runtime.block_on(run_lock.release());
                 return Err(note);
             }
         };
         (self.on_progress)(ProgressEvent::Broken);
         let injected = workload.now();
-        let judged = self.hold(&workload, prediction, &asked, injected);
+        let window_start = self.hold(&workload, prediction, &capabilities, injected);
 
         workload.mark("undo");
         let undone = workload.now();
-        let mut left = self.undo(&fleet, broken);
+        let mut leftovers = self.undo(&fleet, active_faults);
         (self.on_progress)(ProgressEvent::Undone);
-        let whole = self.await_recovery(&holders, &workload);
-        if whole.is_ok() {
+        let recovery = self.await_recovery(&holders, &workload);
+        if recovery.is_ok() {
             workload.mark("whole");
             (self.on_progress)(ProgressEvent::Whole);
             workload.resume_pace();
@@ -289,26 +289,26 @@ impl Conductor<'_> {
         }
         let sampled = holders.stop();
         let history = workload.stop();
-        let copies = traces.read_back();
-        left.extend(self.residue(&traces));
+        let copies = workload_data.read_back();
+        leftovers.extend(self.residue(&workload_data));
         // Release the lock even if the cluster has not recovered.
-        self.runtime.block_on(held.release());
+        self.runtime.block_on(run_lock.release());
 
         let mut saved = Vec::new();
         let _ = history.save(&mut saved);
         self.save(&format!("{number}-history.jsonl"), &saved)?;
         let findings = checker::check(&history, Some(&copies));
         self.save(&format!("{number}-findings.json"), &serde_json::to_vec_pretty(&findings).unwrap_or_default())?;
-        let span = observe::TrialTimes { injected, window_start: judged, undone };
+        let times = observe::TrialTimes { injected, window_start, undone };
         let observation = Observation {
-            capabilities: observe::capabilities(&history, &findings, &asked, &span),
+            capabilities: observe::capabilities(&history, &findings, &capabilities, &times),
             data: observe::data(&history, &findings),
-            holders: sampled.observation(&span),
-            whole_after_ms: whole.as_ref().ok().map(|w| u64::try_from(w.as_millis()).unwrap_or(u64::MAX)),
-            not_well: whole.err().unwrap_or_default(),
-            residue: left,
+            holders: sampled.observation(&times),
+            whole_after_ms: recovery.as_ref().ok().map(|w| u64::try_from(w.as_millis()).unwrap_or(u64::MAX)),
+            not_well: recovery.err().unwrap_or_default(),
+            residue: leftovers,
         };
-        Ok((observation, observe::timeline(&history, &asked)))
+        Ok((observation, observe::timeline(&history, &capabilities)))
     }
 
     /// Retries until all hosts are connected or the time is up. Otherwise, a briefly busy host would stay missing.
@@ -323,7 +323,6 @@ impl Conductor<'_> {
         }
     }
 
-    /// Waits until the cluster is healthy.
     fn await_healthy(&self, fleet: &mut Fleet) -> Result<Health, Note> {
         let deadline = Instant::now() + STEADY_TIMEOUT;
         loop {
@@ -339,13 +338,13 @@ impl Conductor<'_> {
     }
 
     /// Waits until every capability has served for [`MIN_STEADY_DURATION`].
-    fn warm_up(&self, workload: &Workload, asked: &[Capability]) -> Result<(), Note> {
+    fn warm_up(&self, workload: &Workload, capabilities: &[Capability]) -> Result<(), Note> {
         let deadline = Instant::now() + STEADY_TIMEOUT;
         let mut since = Instant::now();
         while since.elapsed() < MIN_STEADY_DURATION {
-            if let Some(silent) = asked.iter().find(|c| !workload.serves(**c, outage_threshold(**c))) {
+            if let Some(unavailable) = capabilities.iter().find(|c| !workload.serves(**c, outage_threshold(**c))) {
                 if Instant::now() >= deadline {
-                    return Err(Note::new("drill-not-served").with("capability", silent.id()));
+                    return Err(Note::new("drill-not-served").with("capability", unavailable.id()));
                 }
                 since = Instant::now();
             }
@@ -359,47 +358,50 @@ impl Conductor<'_> {
 
     /// Keeps the fault in place. Returns the start of the evaluation window on the clients' clock.
     ///
-    /// If a serving capability fails an operation in that window, a second window replaces it. A briefly busy client or
-    /// host should not fail the trial, and a real outage shows again.
-    fn hold(&self, workload: &Workload, prediction: &Prediction, asked: &[Capability], injected: u64) -> u64 {
-        let mut judged = injected + self.settings.hold_ms.saturating_sub(self.settings.window_ms) * 1000;
+    /// If a serving capability fails an operation in that window, the evaluation is repeated once in a second window. A
+    /// briefly busy client or host should not fail the trial, and a real outage shows again.
+    fn hold(&self, workload: &Workload, prediction: &Prediction, capabilities: &[Capability], injected: u64) -> u64 {
+        let mut window_start = injected + self.settings.hold_ms.saturating_sub(self.settings.window_ms) * 1000;
         let mut end = injected + self.settings.hold_ms * 1000;
-        let mut once_more = true;
-        let promised = |c: &Capability| {
+        let mut may_repeat = true;
+        let must_serve = |c: &Capability| {
             prediction.capabilities.iter().any(|p| p.capability == *c && p.expected == Expected::Serves)
         };
         loop {
             let now = workload.now();
             // An unpredicted outage decides the trial, so end the fault early.
-            let since = judged.saturating_sub(JUST_BEFORE_US).max(injected);
-            let is_silent =
+            let since = window_start.saturating_sub(JUST_BEFORE_US).max(injected);
+            let is_unavailable =
                 |c: Capability| !workload.serves(c, Duration::from_micros(now - since).max(outage_threshold(c)));
-            let worse = now > judged + 1_000_000 && asked.iter().any(|c| promised(c) && is_silent(*c));
-            if now >= end && !self.is_stopped() && !worse && once_more {
-                once_more = false;
+            let has_unpredicted_outage =
+                now > window_start + 1_000_000 && capabilities.iter().any(|c| must_serve(c) && is_unavailable(*c));
+            if now >= end && !self.is_stopped() && !has_unpredicted_outage && may_repeat {
+                may_repeat = false;
                 let history = workload.snapshot();
-                if asked.iter().any(|c| promised(c) && observe::failed_after_serving(&history, *c, since, judged..end))
+                if capabilities
+                    .iter()
+                    .any(|c| must_serve(c) && observe::failed_after_serving(&history, *c, since, window_start..end))
                 {
-                    judged = end;
+                    window_start = end;
                     end += self.settings.window_ms * 1000;
                     continue;
                 }
             }
-            if now >= end || self.is_stopped() || worse {
-                return judged.min(now.saturating_sub(1_000_000));
+            if now >= end || self.is_stopped() || has_unpredicted_outage {
+                return window_start.min(now.saturating_sub(1_000_000));
             }
             std::thread::sleep(POLL_INTERVAL);
         }
     }
 
-    /// Waits until the cluster is healthy. Returns how long that took, or the remaining problems. It logs in again only while
-    /// a host is missing: a login is work for hosts that are recovering, and a line in their logs.
+    /// Waits until the cluster is healthy. Returns how long that took, or the remaining problems. Reconnects only while
+    /// a host is missing, because SSH logins load the recovering hosts and fill their logs.
     fn await_recovery(&self, holders: &HolderSampler, workload: &Workload) -> Result<Duration, Vec<(String, Note)>> {
-        let begun = Instant::now();
+        let recovery_start = Instant::now();
         let mut checks = RecoveryChecks::new(Duration::from_millis(self.settings.recovery_timeout_ms));
         let mut connected = None;
         loop {
-            let is_last = checks.is_last(begun.elapsed());
+            let is_last = checks.is_last(recovery_start.elapsed());
             let mut fleet = match connected.take().map_or_else(|| self.hosts.connect(), Ok) {
                 Ok(fleet) => fleet,
                 Err(note) if is_last => return Err(vec![(String::new(), note)]),
@@ -409,21 +411,21 @@ impl Conductor<'_> {
                 }
             };
             holders.sample_once(&self.runtime, self.cluster, &fleet);
-            let started = begun.elapsed();
+            let started = recovery_start.elapsed();
             if is_last || (fleet.absent.is_empty() && checks.is_due(started)) {
                 let health =
                     self.runtime.block_on(runner::observe::health::status(self.cluster, &mut fleet, REQUEST_TIMEOUT));
                 if health.state == State::Healthy {
-                    return Ok(begun.elapsed());
+                    return Ok(recovery_start.elapsed());
                 }
                 let problems = health_problems(&health);
                 if is_last {
                     return Err(problems);
                 }
-                if recovery::is_overloaded(begun.elapsed(), &problems) && workload.slow_down() {
+                if recovery::is_overloaded(recovery_start.elapsed(), &problems) && workload.slow_down() {
                     (self.on_progress)(ProgressEvent::SlowedDown);
                 }
-                checks.record(started, begun.elapsed());
+                checks.record(started, recovery_start.elapsed());
             }
             connected = fleet.absent.is_empty().then_some(fleet);
             std::thread::sleep(if connected.is_some() { Duration::from_millis(500) } else { RECONNECT_PAUSE });
@@ -431,8 +433,8 @@ impl Conductor<'_> {
     }
 
     /// The drill's leftovers in the database, in etcd, on the hosts and in the lab.
-    fn residue(&self, traces: &WorkloadData) -> Vec<String> {
-        let mut left = traces.clean_up_and_verify(LATE_WRITE_LIMIT);
+    fn residue(&self, workload_data: &WorkloadData) -> Vec<String> {
+        let mut leftovers = workload_data.clean_up_and_verify(LATE_WRITE_LIMIT);
         match self.hosts.connect() {
             Ok(mut fleet) => {
                 let answers = self
@@ -440,16 +442,16 @@ impl Conductor<'_> {
                     .block_on(fleet.call_all(REQUEST_TIMEOUT, |_| Some(runner::connection::call::residue())));
                 for (host, answer) in answers {
                     match answer {
-                        Ok(notes) => left.extend(notes.iter().map(|n| format!("{host}: {n}"))),
-                        Err(note) => left.push(format!("{host}: {note}")),
+                        Ok(notes) => leftovers.extend(notes.iter().map(|n| format!("{host}: {n}"))),
+                        Err(note) => leftovers.push(format!("{host}: {note}")),
                     }
                 }
-                left.extend(fleet.absent.iter().map(|(host, note)| format!("{host}: {note}")));
+                leftovers.extend(fleet.absent.iter().map(|(host, note)| format!("{host}: {note}")));
             }
-            Err(note) => left.push(note.to_string()),
+            Err(note) => leftovers.push(note.to_string()),
         }
-        left.extend(self.lab.iter().flat_map(|lab| lab.scheduled_undos()));
-        left
+        leftovers.extend(self.lab.iter().flat_map(|lab| lab.scheduled_undos()));
+        leftovers
     }
 
     fn save(&self, name: &str, bytes: &[u8]) -> Result<(), Note> {
@@ -475,19 +477,24 @@ fn outage_threshold(capability: Capability) -> Duration {
 
 /// The capabilities that the clients use.
 fn exercised(targets: &Targets) -> Vec<Capability> {
-    let there = |c: &Capability| match c {
+    let has_target = |c: &Capability| match c {
         Capability::Database => targets.database.is_some(),
         Capability::Coordination => targets.coordination.is_some(),
         Capability::Ingress => targets.ingress.is_some(),
         _ => false,
     };
     let storage = (!targets.storage.is_empty()).then_some(Capability::Storage);
-    let further = storage.into_iter().chain(targets.bootstrap.as_ref().map(|_| Capability::Artifacts));
-    let further = further.chain(targets.kubernetes.as_ref().map(|_| Capability::Control));
-    let further =
-        further.chain(targets.kubernetes.iter().filter(|it| !it.workers.is_empty()).map(|_| Capability::Workloads));
-    let further = further.chain(targets.platform.as_ref().map(|_| Capability::Platform));
-    EXERCISED.into_iter().filter(there).chain(targets.service.iter().map(|(of, _)| *of)).chain(further).collect()
+    let additional = storage.into_iter().chain(targets.bootstrap.as_ref().map(|_| Capability::Artifacts));
+    let additional = additional.chain(targets.kubernetes.as_ref().map(|_| Capability::Control));
+    let additional =
+        additional.chain(targets.kubernetes.iter().filter(|it| !it.workers.is_empty()).map(|_| Capability::Workloads));
+    let additional = additional.chain(targets.platform.as_ref().map(|_| Capability::Platform));
+    EXERCISED
+        .into_iter()
+        .filter(has_target)
+        .chain(targets.service.iter().map(|(capability, _)| *capability))
+        .chain(additional)
+        .collect()
 }
 
 /// The names of the unhealthy hosts and capabilities, or else of the components with problems.

@@ -13,7 +13,7 @@ use crate::verdict::{CapabilityObservation, DataObservation, Observed};
 #[derive(Clone, Copy, Debug)]
 pub struct TrialTimes {
     pub injected: u64,
-    /// The start of the evaluation window, which ends at `undone`.
+    /// The start of the evaluation window, which ends at `reverted`.
     pub window_start: u64,
     pub undone: u64,
 }
@@ -78,18 +78,18 @@ pub fn data(history: &History, findings: &Findings) -> DataObservation {
             writes && matches!(o.outcome, Outcome::Acknowledged { .. })
         })
         .count() as u64;
-    let named = |capability: Capability, value: crate::history::Value| {
+    let label = |capability: Capability, value: crate::history::Value| {
         format!("{} {}.{}", capability.id(), value.writer, value.sequence)
     };
-    let mut invented: Vec<String> = findings.unexpected.iter().map(|s| named(s.capability, s.value)).collect();
-    invented.extend(findings.phantoms.iter().map(|m| named(m.capability, m.value)));
-    let mut back_in_time: Vec<String> = findings.went_back.iter().map(|m| named(m.capability, m.value)).collect();
-    back_in_time.extend(findings.stale.iter().map(|m| named(m.capability, m.value)));
+    let mut invented: Vec<String> = findings.unexpected.iter().map(|s| label(s.capability, s.value)).collect();
+    invented.extend(findings.phantoms.iter().map(|m| label(m.capability, m.value)));
+    let mut back_in_time: Vec<String> = findings.went_back.iter().map(|m| label(m.capability, m.value)).collect();
+    back_in_time.extend(findings.stale.iter().map(|m| label(m.capability, m.value)));
     DataObservation {
         acknowledged,
-        lost: findings.lost.iter().map(|l| named(l.capability, l.value)).collect(),
+        lost: findings.lost.iter().map(|l| label(l.capability, l.value)).collect(),
         invented,
-        twice: findings.repeated.iter().map(|r| named(r.capability, r.value)).collect(),
+        twice: findings.repeated.iter().map(|r| label(r.capability, r.value)).collect(),
         back_in_time,
         two_writers: findings.overlaps.iter().map(|o| format!("{} + {}", o.hosts.0, o.hosts.1)).collect(),
         unknown_written: findings.unknown_writes.iter().map(|g| g.written as u64).sum(),
@@ -98,8 +98,8 @@ pub fn data(history: &History, findings: &Findings) -> DataObservation {
             .unread
             .iter()
             .map(|u| {
-                let place = u.host.as_deref().map(|host| format!(" {host}")).unwrap_or_default();
-                format!("{}{place}: {}", u.capability.id(), u.reason)
+                let host_suffix = u.host.as_deref().map(|host| format!(" {host}")).unwrap_or_default();
+                format!("{}{host_suffix}: {}", u.capability.id(), u.reason)
             })
             .collect(),
     }
@@ -168,8 +168,8 @@ mod tests {
     }
 
     /// The observation for these numbers of successful and failed operations in the evaluation window.
-    fn observed(good_ones: u64, failed: u64) -> Observed {
-        let outcomes = (0..good_ones).map(|_| good()).chain((0..failed).map(|_| bad()));
+    fn observed(succeeded: u64, failed: u64) -> Observed {
+        let outcomes = (0..succeeded).map(|_| good()).chain((0..failed).map(|_| bad()));
         let operations = (0..).zip(outcomes).map(|(n, o)| operation(PAGE, 2_000 + n, 2_001 + n, o)).collect();
         of(&history(operations)).observed
     }
@@ -179,30 +179,30 @@ mod tests {
     }
 
     #[test]
-    fn faltering_requires_a_success_before_the_failure() {
-        let of = |outcomes: [fn() -> Outcome; 3]| {
+    fn failed_after_serving_requires_a_success_before_the_failure() {
+        let has_failed = |outcomes: [fn() -> Outcome; 3]| {
             let operations = outcomes.iter().zip([2_000, 2_400, 2_800]);
             let history = history(operations.map(|(o, at)| operation(PAGE, at, at + 10, o())).collect());
             failed_after_serving(&history, Capability::Ingress, SPAN.window_start, SPAN.window_start..SPAN.undone)
         };
-        assert!(of([good, bad, good]) && of([good, good, bad]));
-        assert!(!of([good, good, good]) && !of([bad, good, good]) && !of([bad, bad, bad]));
-        assert!(!of([|| Outcome::Unsent, bad, good]));
+        assert!(has_failed([good, bad, good]) && has_failed([good, good, bad]));
+        assert!(!has_failed([good, good, good]) && !has_failed([bad, good, good]) && !has_failed([bad, bad, bad]));
+        assert!(!has_failed([|| Outcome::Unsent, bad, good]));
     }
 
     #[test]
     fn a_stall_may_start_just_before_the_evaluation_window() {
-        let of = |last_good| {
+        let has_failed = |last_good| {
             let before = operation(PAGE, last_good, last_good + 10, good());
             let history =
                 history(vec![before, operation(PAGE, 2_000, 2_010, bad()), operation(PAGE, 2_400, 2_410, good())]);
             failed_after_serving(&history, Capability::Ingress, 1_500, SPAN.window_start..SPAN.undone)
         };
-        assert!(of(1_600) && !of(1_400));
+        assert!(has_failed(1_600) && !has_failed(1_400));
     }
 
     #[test]
-    fn one_failure_in_fifty_is_still_service() {
+    fn one_failure_per_fifty_successes_counts_as_served() {
         let cases = [
             (0, 0, Observed::NotAsked),
             (0, 1, Observed::Lost),
@@ -230,7 +230,7 @@ mod tests {
             operation(PAGE, 3_000, 3_100, bad()),
         ]);
         assert_eq!(of(&failed).observed, Observed::Served);
-        // It waited for the fault to end.
+        // The successful request waited for the fault to end.
         let waited = history(vec![operation(PAGE, 2_100, 2_900, bad()), operation(PAGE, 2_950, 3_100, good())]);
         assert_eq!(of(&waited).observed, Observed::Lost);
         let late = history(vec![operation(PAGE, 3_000, 3_100, good()), operation(MEMBER, 2_000, 2_100, good())]);

@@ -1,4 +1,4 @@
-//! When a drill checks whether the cluster has recovered. Times count from the end of the fault.
+//! Schedules the checks of whether the cluster has recovered. Times count from the end of the fault.
 //!
 //! A check runs every probe on every host. On busy hosts, continuous checks take the CPU time that the recovery needs.
 
@@ -11,7 +11,7 @@ const PAUSE_FACTOR: u32 = 3;
 /// Limits the error of the reported recovery time.
 const MAX_PAUSE: Duration = Duration::from_secs(15);
 
-/// Until then, probes may time out because services are starting.
+/// During this period, probes may time out because services are starting.
 const STARTUP_GRACE_PERIOD: Duration = Duration::from_secs(15);
 
 /// Whether the drill's clients may be keeping the cluster from recovering. `problems` are the result of a check.
@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_lasting_timeouts_are_an_overload() {
+    fn probe_timeouts_after_the_grace_period_count_as_overload() {
         for (seconds, code, expected) in
             [(14, code::PROBE_HANGS, false), (15, code::PROBE_HANGS, true), (60, "galera-joining", false)]
         {
@@ -58,7 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn slow_checks_leave_the_hosts_most_of_their_time() {
+    fn the_pause_between_checks_grows_with_their_duration_up_to_a_limit() {
         let ms = Duration::from_millis;
         for (took, pause) in [(100, 300), (4000, 12_000), (20_000, 15_000)] {
             let mut checks = RecoveryChecks::new(ms(180_000));

@@ -13,7 +13,7 @@ use wire::{Note, code};
 use crate::report::NotTested;
 use crate::workload::{Platform, Targets};
 
-/// A busy host or a lost packet must not cost a client.
+/// Retries, so that a busy host or a lost packet does not disable a client.
 const ATTEMPTS: usize = 3;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -26,7 +26,8 @@ pub(super) fn closed_ports(mut addresses: BTreeSet<SocketAddr>) -> BTreeSet<Sock
     addresses
 }
 
-/// A client needs all of its hosts, because the drill may fail the only one that it reaches. The cluster must be healthy.
+/// Omits each client that cannot reach all of its hosts, because the drill might take down the only reachable one. The
+/// cluster must be healthy.
 pub(super) fn omit_clients(
     targets: &mut Targets,
     not_tested: &mut Vec<NotTested>,
@@ -53,7 +54,8 @@ pub(super) fn omit_clients(
     }
 }
 
-/// The hosts can log in, since the cluster is healthy. This machine may lack the platform's name or a route to it.
+/// Omits the platform's clients if this machine cannot log in. Even in a healthy cluster, it may be unable to resolve
+/// or reach the platform.
 pub(super) fn omit_platform(
     targets: &mut Targets,
     not_tested: &mut Vec<NotTested>,

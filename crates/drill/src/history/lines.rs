@@ -42,27 +42,27 @@ impl History {
     /// Writes the history, one JSON value on each line.
     ///
     /// # Errors
-    /// When `to` cannot be written.
-    pub fn save(&self, mut to: impl Write) -> io::Result<()> {
-        put(&mut to, &Head { drill: self.drill.clone(), clients: self.clients.clone() })?;
+    /// If writing fails.
+    pub fn save(&self, mut output: impl Write) -> io::Result<()> {
+        put(&mut output, &Head { drill: self.drill.clone(), clients: self.clients.clone() })?;
         for operation in &self.operations {
-            put(&mut to, operation)?;
+            put(&mut output, operation)?;
         }
         for mark in &self.marks {
-            put(&mut to, mark)?;
+            put(&mut output, mark)?;
         }
-        put(&mut to, &End { ended: self.ended })?;
-        to.flush()
+        put(&mut output, &End { ended: self.ended })?;
+        output.flush()
     }
 
-    /// Reads what [`History::save`] wrote.
+    /// Reads the output of [`History::save`].
     ///
     /// # Errors
     /// If reading fails, a line is invalid, or the end marker is missing.
-    pub fn load(from: impl BufRead) -> Result<Self, LoadError> {
+    pub fn load(input: impl BufRead) -> Result<Self, LoadError> {
         let mut history = Self::default();
         let mut complete = false;
-        for (index, text) in from.lines().enumerate() {
+        for (index, text) in input.lines().enumerate() {
             let damaged = |reason: String| LoadError::Line { line: index + 1, reason };
             let line = serde_json::from_str(&text?).map_err(|e| damaged(e.to_string()))?;
             if complete {
@@ -85,7 +85,7 @@ impl History {
     }
 }
 
-fn put(to: &mut impl Write, line: &impl Serialize) -> io::Result<()> {
-    serde_json::to_writer(&mut *to, line)?;
-    to.write_all(b"\n")
+fn put(output: &mut impl Write, line: &impl Serialize) -> io::Result<()> {
+    serde_json::to_writer(&mut *output, line)?;
+    output.write_all(b"\n")
 }

@@ -147,7 +147,7 @@ pub enum Outcome {
     Unsent,
 }
 
-/// Something that happened while the workload ran, such as a fault.
+/// An event during the workload, such as a fault injection.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
     pub at: u64,
@@ -171,7 +171,6 @@ pub struct DataCopy {
 }
 
 impl History {
-    /// The client of an operation.
     pub fn client(&self, operation: &Operation) -> Option<&Client> {
         self.clients.get(usize::from(operation.client))
     }
@@ -192,7 +191,6 @@ impl History {
 }
 
 impl Operation {
-    /// The value it wrote, if it is a write.
     pub fn written(&self) -> Option<Value> {
         match self.act {
             Act::Write(value) => Some(value),
@@ -200,12 +198,10 @@ impl Operation {
         }
     }
 
-    /// Whether it was acknowledged.
     pub fn good(&self) -> bool {
         matches!(self.outcome, Outcome::Acknowledged { .. })
     }
 
-    /// The host that acknowledged it.
     pub fn by(&self) -> Option<&str> {
         match &self.outcome {
             Outcome::Acknowledged { by } => by.as_deref(),

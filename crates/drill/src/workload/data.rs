@@ -36,8 +36,8 @@ impl WorkloadData {
     /// # Errors
     /// If the drill's name is invalid in table and key names, or there is no target.
     pub fn new(drill: &str, targets: &Targets) -> Result<Self, Error> {
-        let fits = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
-        if drill.is_empty() || drill.len() > 40 || !drill.bytes().all(fits) {
+        let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
+        if drill.is_empty() || drill.len() > 40 || !drill.bytes().all(is_allowed) {
             return Err(Error::Name(drill.to_owned()));
         }
         if targets.database.is_none()
@@ -75,8 +75,8 @@ impl WorkloadData {
             on_server(target, target.address, "create a table", |c| c.query_drop(statement))?;
         }
         if let Some(target) = &self.targets.coordination {
-            let there = on_any_member(target, "read keys", |g| g.first_keys(&self.prefix, 1))?;
-            if let Some(key) = there.first() {
+            let existing = on_any_member(target, "read keys", |g| g.first_keys(&self.prefix, 1))?;
+            if let Some(key) = existing.first() {
                 let (what, reason) = ("check for leftover keys".to_owned(), format!("{key:?} already exists"));
                 return Err(Error::Coordination { what, reason });
             }
@@ -107,11 +107,11 @@ impl WorkloadData {
         FinalState { copies }
     }
 
-    /// Cleans up, and returns the leftovers. Retries for up to `late`, because a write in flight may arrive after the
-    /// cleanup.
-    pub fn clean_up_and_verify(&self, late: Duration) -> Vec<String> {
+    /// Cleans up, and returns the leftovers. Retries for up to `timeout`, because a write in flight may arrive after
+    /// the cleanup.
+    pub fn clean_up_and_verify(&self, timeout: Duration) -> Vec<String> {
         let attempt = || self.clean_up().and_then(|()| self.residue()).unwrap_or_else(|error| vec![error.to_string()]);
-        Retry::new(late, RETRY_INTERVAL).until(attempt, Vec::is_empty)
+        Retry::new(timeout, RETRY_INTERVAL).until(attempt, Vec::is_empty)
     }
 
     /// Deletes the table, and the keys of all drills. Idempotent, and safe if nothing was created.
@@ -138,21 +138,21 @@ impl WorkloadData {
     /// # Errors
     /// If a target cannot be queried.
     pub fn residue(&self) -> Result<Vec<String>, Error> {
-        let mut left = Vec::new();
+        let mut leftovers = Vec::new();
         if let Some(target) = &self.targets.database {
             let query = "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() \
                          AND table_name LIKE 'quorate\\_drill\\_%'";
             let tables: Vec<String> = on_server(target, target.address, "list tables", |c| database::rows(c, query))?;
-            left.extend(tables.into_iter().map(|t| format!("table {}.{t}", target.schema)));
+            leftovers.extend(tables.into_iter().map(|t| format!("table {}.{t}", target.schema)));
         }
         if let Some(target) = &self.targets.coordination {
             let keys = on_any_member(target, "read keys", |g| g.first_keys(KEY_PREFIX, MAX_REPORTED_KEYS))?;
-            left.extend(keys.into_iter().map(|k| format!("etcd key {k}")));
+            leftovers.extend(keys.into_iter().map(|k| format!("etcd key {k}")));
         }
         if let Some(target) = &self.targets.kubernetes {
-            left.extend(pods::residue(target)?);
+            leftovers.extend(pods::residue(target)?);
         }
-        Ok(left)
+        Ok(leftovers)
     }
 }
 
@@ -173,15 +173,15 @@ fn read_until_caught_up<E>(
     written: &[(Value, u64)],
     read: impl Fn() -> Result<Vec<(Value, u64)>, E>,
 ) -> Result<Vec<(Value, u64)>, E> {
-    let (mut deadline, mut most) = (Instant::now() + OPERATION_TIMEOUT, 0);
+    let (mut deadline, mut max_count) = (Instant::now() + OPERATION_TIMEOUT, 0);
     loop {
         let values = read();
-        let there: HashSet<_> = values.iter().flatten().map(|(value, _)| *value).collect();
+        let present: HashSet<_> = values.iter().flatten().map(|(value, _)| *value).collect();
         // Extend the deadline while the copy is catching up.
-        if there.len() > most {
-            (deadline, most) = (Instant::now() + OPERATION_TIMEOUT, there.len());
+        if present.len() > max_count {
+            (deadline, max_count) = (Instant::now() + OPERATION_TIMEOUT, present.len());
         }
-        if written.iter().all(|(value, _)| there.contains(value)) || Instant::now() >= deadline {
+        if written.iter().all(|(value, _)| present.contains(value)) || Instant::now() >= deadline {
             return values;
         }
         std::thread::sleep(RETRY_INTERVAL);

@@ -40,7 +40,7 @@ pub(super) fn connect(target: &Database, address: SocketAddr, timeout: Duration)
     )
 }
 
-/// What all clients of the database share.
+/// The shared state of the database clients.
 struct Shared {
     recorder: Arc<Recorder>,
     target: Database,
@@ -66,7 +66,7 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
         .collect();
     values.push(Values::new(client("database-visitor".to_owned(), Kind::WriteAnew, pace.visit)));
     let reader = client("database-reader".to_owned(), Kind::Read, pace.database_read);
-    let visitor = values.len() - 1;
+    let last_writer = values.len() - 1;
     let shared = Arc::new(Shared {
         recorder: Arc::clone(recorder),
         target: target.clone(),
@@ -76,12 +76,12 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
     });
 
     let mut work: Vec<Work> = Vec::new();
-    for place in 0..visitor {
+    for index in 0..last_writer {
         let (shared, interval) = (Arc::clone(&shared), pace.session);
-        work.push(Box::new(move || shared.session(&shared.values[place], interval)));
+        work.push(Box::new(move || shared.session(&shared.values[index], interval)));
     }
     let (own, interval) = (Arc::clone(&shared), pace.visit);
-    work.push(Box::new(move || own.write_on_new_connections(&own.values[visitor], interval)));
+    work.push(Box::new(move || own.write_on_new_connections(&own.values[last_writer], interval)));
     let interval = pace.database_read;
     work.push(Box::new(move || shared.read(reader, interval)));
     work
@@ -94,28 +94,28 @@ impl Shared {
 
     /// Writes sequentially over one connection, and reconnects only after an error.
     fn session(&self, values: &Values, interval: Duration) {
-        let mut beat = Ticker::new(interval);
-        let mut open = None;
-        while let Some(late) = beat.next_tick(&self.recorder) {
-            self.write(values, late, &mut open);
+        let mut ticker = Ticker::new(interval);
+        let mut connection = None;
+        while let Some(late) = ticker.next_tick(&self.recorder) {
+            self.write(values, late, &mut connection);
         }
     }
 
     /// Writes each value over a new connection, without waiting for earlier writes.
     fn write_on_new_connections(&self, values: &Values, interval: Duration) {
         // Each write waits four times: for the connection, the greeting, the login and the result.
-        let most = max_in_flight(interval, self.timeout, 4);
+        let limit = max_in_flight(interval, self.timeout, 4);
         let in_flight = AtomicUsize::new(0);
-        let mut beat = Ticker::new(interval);
+        let mut ticker = Ticker::new(interval);
         std::thread::scope(|scope| {
-            while let Some(late) = beat.next_fixed_tick(&self.recorder) {
+            while let Some(late) = ticker.next_fixed_tick(&self.recorder) {
                 let in_flight = &in_flight;
-                let one = move || {
+                let write_once = move || {
                     self.write(values, late, &mut None);
                     in_flight.fetch_sub(1, Ordering::Relaxed);
                 };
-                let free = in_flight.fetch_add(1, Ordering::Relaxed) < most;
-                if !free || std::thread::Builder::new().spawn_scoped(scope, one).is_err() {
+                let has_capacity = in_flight.fetch_add(1, Ordering::Relaxed) < limit;
+                if !has_capacity || std::thread::Builder::new().spawn_scoped(scope, write_once).is_err() {
                     in_flight.fetch_sub(1, Ordering::Relaxed);
                     let now = self.recorder.now();
                     let act = Act::Write(values.next());
@@ -138,20 +138,20 @@ impl Shared {
 
     /// Alternately reads the highest value of all writers, and counts the latest acknowledged value of one writer.
     fn read(&self, reader: u16, interval: Duration) {
-        let mut beat = Ticker::new(interval);
-        let mut open = None;
+        let mut ticker = Ticker::new(interval);
+        let mut connection = None;
         let mut turn = 0;
-        while let Some(late) = beat.next_tick(&self.recorder) {
+        while let Some(late) = ticker.next_tick(&self.recorder) {
             turn += 1;
-            let asked = self.values.get(turn / 2 % self.values.len()).and_then(Values::acknowledged);
-            self.recorder.run(reader, late, || match asked.filter(|_| turn % 2 == 0) {
+            let latest = self.values.get(turn / 2 % self.values.len()).and_then(Values::acknowledged);
+            self.recorder.run(reader, late, || match latest.filter(|_| turn % 2 == 0) {
                 Some(value) => {
-                    let answer = with_connection(&mut open, || self.connect(), |c| times(c, &self.table, value));
+                    let answer = with_connection(&mut connection, || self.connect(), |c| times(c, &self.table, value));
                     let (saw, outcome) = split(answer);
                     (Act::Times { value, saw }, outcome)
                 }
                 None => {
-                    let answer = with_connection(&mut open, || self.connect(), |c| highest(c, &self.table));
+                    let answer = with_connection(&mut connection, || self.connect(), |c| highest(c, &self.table));
                     let (saw, outcome) = split(answer);
                     let about = self.values.iter().map(|v| v.writer).collect();
                     (Act::Highest { about, saw }, outcome)
@@ -167,7 +167,7 @@ fn with_connection<T>(
     connect: impl FnOnce() -> Result<Conn, mysql::Error>,
     work: impl FnOnce(&mut Conn) -> Result<T, mysql::Error>,
 ) -> Result<T, Outcome> {
-    // It is stored again only after a success.
+    // The connection is stored again only after a success.
     let mut connection = match open.take() {
         Some(connection) => connection,
         None => connect().map_err(|e| Outcome::Refused(format!("no connection: {}", describe(&e))))?,
@@ -251,8 +251,8 @@ mod tests {
             |code| mysql::Error::MySqlError(mysql::MySqlError { state: "HY000".into(), message: "no".into(), code });
         assert_eq!(outcome(&error(1047)), Outcome::Refused("1047 no".into()));
         assert_eq!(outcome(&error(1213)), Outcome::Unknown("1213 no".into()));
-        let silent = mysql::Error::IoError(std::io::ErrorKind::WouldBlock.into());
-        assert_eq!(outcome(&silent), Outcome::Unknown("no answer in time".into()));
+        let timeout = mysql::Error::IoError(std::io::ErrorKind::WouldBlock.into());
+        assert_eq!(outcome(&timeout), Outcome::Unknown("no answer in time".into()));
     }
 
     #[test]

@@ -66,7 +66,7 @@ impl Workload {
             work.push(probes::clients(&recorder, ("platform", Capability::Ingress), target, pace)?);
         }
         if let Some((capability, target)) = &targets.service {
-            // A server's page costs more than a gateway's.
+            // A service's page is more expensive to serve than a gateway's.
             let pace = pace.for_costly_probe(5);
             work.push(probes::clients(&recorder, ("service", *capability), target, &pace)?);
         }
@@ -110,8 +110,8 @@ impl Workload {
         Ok(workload)
     }
 
-    /// Why no client uses the drill's pods. A firewall or an admission policy may prevent it in a healthy cluster, so the
-    /// other clients run regardless.
+    /// Why no client uses the drill's pods. A firewall or an admission policy may block them in a healthy cluster, so
+    /// the other clients run regardless.
     pub fn pods_error(&self) -> Option<&Error> {
         self.pods_error.as_ref()
     }

@@ -7,7 +7,7 @@ use super::recorder::{Recorder, micros};
 /// The interval and timeout of each client. Intervals are at most a second.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pace {
-    /// The number of persistent database connections. Each writes one value per `session`.
+    /// The number of persistent database connections. Each writes one value per `session_write`.
     pub sessions: u16,
     pub session: Duration,
     /// A database write over a new connection.
@@ -49,14 +49,14 @@ impl Pace {
     pub fn at_most_every(interval: Duration) -> Self {
         let mut pace = Self::default();
         let Self { session, visit, database_read, put, member, etcd_read, probe, .. } = &mut pace;
-        for usual in [session, visit, database_read, put, member, etcd_read, probe] {
-            *usual = interval.max(*usual);
+        for field in [session, visit, database_read, put, member, etcd_read, probe] {
+            *field = interval.max(*field);
         }
         pace
     }
 
     /// The pace of a probe that costs `factor` times as much as a gateway's page. The factor applies to the default
-    /// interval only: the conductor takes a second without a successful request for an outage.
+    /// interval only: the conductor counts one second without a successful request as an outage.
     pub(super) fn for_costly_probe(&self, factor: u32) -> Self {
         Self { probe: self.probe.max(factor * Self::default().probe), ..self.clone() }
     }
@@ -95,8 +95,8 @@ impl Ticker {
 /// The limit of concurrent operations of one kind: the number that become due while one operation reaches its timeout
 /// in each of its `waits`.
 pub(super) fn max_in_flight(interval: Duration, timeout: Duration, waits: u32) -> usize {
-    let each = interval.as_micros().max(1);
-    usize::try_from((timeout * waits).as_micros().div_ceil(each)).unwrap_or(usize::MAX).clamp(8, 256)
+    let interval_us = interval.as_micros().max(1);
+    usize::try_from((timeout * waits).as_micros().div_ceil(interval_us)).unwrap_or(usize::MAX).clamp(8, 256)
 }
 
 #[cfg(test)]
@@ -113,14 +113,14 @@ mod tests {
 
     #[test]
     fn a_slow_client_waits_longer_until_its_pace_is_resumed() {
-        let (recorder, mut beat) = (Recorder::new("test"), Ticker::new(Duration::from_millis(1)));
-        let start = beat.due;
-        beat.next_fixed_tick(&recorder).unwrap();
+        let (recorder, mut ticker) = (Recorder::new("test"), Ticker::new(Duration::from_millis(1)));
+        let start = ticker.due;
+        ticker.next_fixed_tick(&recorder).unwrap();
         assert!(recorder.slow_down() && !recorder.slow_down());
-        beat.next_fixed_tick(&recorder).unwrap();
+        ticker.next_fixed_tick(&recorder).unwrap();
         assert_eq!(recorder.resume_pace(), Duration::from_secs(2));
-        beat.next_fixed_tick(&recorder).unwrap();
-        assert_eq!(beat.due - start, Duration::from_millis(2002));
+        ticker.next_fixed_tick(&recorder).unwrap();
+        assert_eq!(ticker.due - start, Duration::from_millis(2002));
         assert_eq!(recorder.snapshot().marks.iter().map(|mark| &mark.what).collect::<Vec<_>>(), ["slow"]);
     }
 

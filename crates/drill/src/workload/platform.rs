@@ -17,9 +17,9 @@ use crate::history::{Act, Client, Kind, Outcome, Value};
 /// A login hashes a password and writes an audit record.
 const LOGIN_INTERVAL: Duration = Duration::from_millis(500);
 const WRITE_INTERVAL: Duration = Duration::from_secs(1);
-/// For each request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// How often a missing value is read again before it is overwritten. The checker then tells a stale read from a loss.
+/// How often a missing value is read again before it is overwritten. This lets the checker distinguish a stale read
+/// from a lost write.
 const REREADS: usize = 10;
 /// Attempts to read the last value when the workload has stopped.
 const FINAL_READS: usize = 3;
@@ -27,7 +27,7 @@ const FINAL_READS: usize = 3;
 /// The platform, with the monitoring account.
 #[derive(Clone, Debug)]
 pub struct Platform {
-    /// The identifier of its definition.
+    /// The ID of the platform's release definition.
     pub id: &'static str,
     pub url: String,
     /// The endpoint's address, if this machine cannot resolve the name in the URL.
@@ -51,7 +51,7 @@ impl Platform {
         net::web::exchange(&self.redirected(request), REQUEST_TIMEOUT)
     }
 
-    /// Logs in, works, and logs out.
+    /// Logs in, runs `work`, and logs out.
     fn in_session<T>(&self, work: impl FnOnce(&dyn Definition, Http<'_>, &Session) -> T) -> Result<T, Note> {
         let unknown = || Note::new("platform-unknown").with("platform", self.id);
         let (definition, http) = (release::by_id(self.id).ok_or_else(unknown)?, |it: &HttpRequest| self.send(it));
@@ -88,8 +88,8 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Platform, drill: &str, 
     };
     let (recorder, target) = (Arc::clone(recorder), target.clone());
     let log_in = move || {
-        let mut beat = Ticker::new(login_interval);
-        while let Some(late) = beat.next_tick(&recorder) {
+        let mut ticker = Ticker::new(login_interval);
+        while let Some(late) = ticker.next_tick(&recorder) {
             recorder.run(client, late, || (Act::Probe, outcome(&target.try_login())));
         }
     };
@@ -110,8 +110,8 @@ struct Writer {
 
 impl Writer {
     fn run(&mut self, interval: Duration) {
-        let mut beat = Ticker::new(interval);
-        while let Some(late) = beat.next_tick(&self.recorder) {
+        let mut ticker = Ticker::new(interval);
+        while let Some(late) = ticker.next_tick(&self.recorder) {
             self.visit(late, true);
         }
         for _ in 0..FINAL_READS {
@@ -122,7 +122,7 @@ impl Writer {
         }
     }
 
-    /// Returns whether it has read the value. Failed logins are the other client's subject.
+    /// Returns whether the read succeeded. Failed logins are recorded by the login client, not here.
     fn visit(&mut self, late: u64, writes: bool) -> bool {
         let Self { recorder, target, prefix, values, reader, misses } = self;
         let session = target.in_session(|definition, http, session| {
@@ -157,7 +157,7 @@ mod tests {
     #[test]
     fn an_unresolved_name_moves_from_the_url_to_the_host_header() {
         let account = Account { user: String::new(), password: Secret::new(String::new()) };
-        for (address, asked, url, host) in [
+        for (address, requested, url, host) in [
             (None, "https://a.test:8443/v3", "https://a.test:8443/v3", None),
             (Some("10.0.0.1"), "https://a.test:8443/v3", "https://10.0.0.1:8443/v3", Some("a.test:8443")),
             (Some("fd00::1"), "https://a.test/v3", "https://[fd00::1]/v3", Some("a.test")),
@@ -165,7 +165,7 @@ mod tests {
         ] {
             let address = address.map(|it| it.parse().unwrap());
             let target = Platform { id: "", url: "https://a.test:8443".into(), address, account: account.clone() };
-            let request = target.redirected(&HttpRequest::new("GET", asked));
+            let request = target.redirected(&HttpRequest::new("GET", requested));
             assert_eq!((request.url.as_str(), request.headers.get("host").map(String::as_str)), (url, host));
         }
     }

@@ -12,7 +12,7 @@ use wire::Note;
 
 use super::{Error, Ingress, Kubernetes};
 
-/// The same for all drills, so that each one removes the leftovers of an interrupted one.
+/// All drills use this name, so that a drill removes the leftovers of an interrupted one.
 const NAME: &str = "quorate-drill-workload";
 const DAEMON_SETS: &str = "/apis/apps/v1/namespaces/kube-system/daemonsets";
 const SERVICES: &str = "/api/v1/namespaces/kube-system/services";
@@ -106,10 +106,11 @@ pub(super) fn remove(target: &Kubernetes) -> Result<(), Error> {
 /// The objects of the workload that still exist.
 pub(super) fn residue(target: &Kubernetes) -> Result<Vec<String>, Error> {
     let api = connect(target).map_err(failed("list"))?;
-    let mut left = Vec::new();
+    let mut leftovers = Vec::new();
     for collection in COLLECTIONS {
         let object = api.get(&format!("{collection}/{NAME}")).map_err(failed("list"))?;
-        left.extend(object.map(|object| format!("{} kube-system/{NAME}", object["kind"].as_str().unwrap_or_default())));
+        leftovers
+            .extend(object.map(|object| format!("{} kube-system/{NAME}", object["kind"].as_str().unwrap_or_default())));
     }
-    Ok(left)
+    Ok(leftovers)
 }

@@ -17,7 +17,6 @@ use super::recorder::{Recorder, micros};
 use super::{Bootstrap, Discovery, Error, Ingress, Kubernetes, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome};
 
-/// The maximum size of a page.
 const MAX_BODY: usize = 64 * 1024;
 
 pub(super) fn clients(
@@ -155,7 +154,7 @@ async fn probe_loop<F>(
 ) where
     F: Future<Output = Result<Option<String>, String>> + Send + 'static,
 {
-    let most = max_in_flight(interval, timeout, 1) + 8;
+    let limit = max_in_flight(interval, timeout, 1) + 8;
     let mut in_flight = JoinSet::new();
     let mut due = Instant::now();
     while !recorder.stopped() {
@@ -164,7 +163,7 @@ async fn probe_loop<F>(
         while in_flight.try_join_next().is_some() {}
         let late = micros(due.elapsed());
         let sent = recorder.now();
-        if in_flight.len() >= most {
+        if in_flight.len() >= limit {
             let (act, outcome) = (Act::Probe, Outcome::Unsent);
             recorder.record(Operation { client, sent, ended: sent, late, act, outcome });
             continue;
@@ -173,7 +172,7 @@ async fn probe_loop<F>(
         in_flight.spawn(async move {
             let outcome = match tokio::time::timeout(timeout, probe).await {
                 Ok(Ok(by)) => Outcome::Acknowledged { by },
-                Ok(Err(words)) => Outcome::Refused(words),
+                Ok(Err(message)) => Outcome::Refused(message),
                 Err(_) => Outcome::Unknown("no answer in time".to_owned()),
             };
             recorder.record(Operation { client, sent, ended: recorder.now(), late, act: Act::Probe, outcome });
@@ -186,7 +185,7 @@ async fn connect(address: SocketAddr) -> Result<Option<String>, String> {
     TcpStream::connect(address).await.map(|_| None).map_err(|e| e.to_string())
 }
 
-/// Requests the page. Returns the host that served it, if the page names it.
+/// Requests the page. Returns the host that served it, if the page reports it.
 async fn request_page(target: &Ingress, timeout: Duration) -> Result<Option<String>, String> {
     let Ingress { address, host, path, .. } = target.clone();
     let send = move || Get { address, host: &host, path: &path, timeout, max_body: MAX_BODY }.send();

@@ -9,7 +9,7 @@ use components::Capability;
 
 use crate::history::{Act, Client, History, Kind, Mark, Operation, Outcome, Value};
 
-/// Between the requests of a client that was slowed down.
+/// The interval between the requests of a client that was slowed down.
 const SLOW_INTERVAL: Duration = Duration::from_secs(2);
 
 pub(super) struct Recorder {

@@ -136,7 +136,7 @@ impl Targets {
             database: database(cluster, secrets, address(model::DATABASE))?,
             coordination: coordination(cluster, secrets, now)?,
             ingress: ingress(cluster, address(model::PLATFORM))
-                .filter(|_| service.as_ref().is_none_or(|(of, _)| *of != Capability::Ingress)),
+                .filter(|_| service.as_ref().is_none_or(|(capability, _)| *capability != Capability::Ingress)),
             service,
             platform: platform(cluster, secrets, &resolve),
             kubernetes: api(cluster).map(|address| kubernetes(cluster, address, secrets, now)).transpose()?.flatten(),
@@ -225,7 +225,7 @@ fn ingress(cluster: &Cluster, endpoint: Option<IpAddr>) -> Option<Ingress> {
     })
 }
 
-/// The hosts that report whether they can write a shared file, unless a service's page measures that capability.
+/// The hosts that report whether they can write a shared file. Empty if a service's page measures that capability.
 pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Storage);
     components::hosts_of(cluster, components::MOUNT).into_iter().filter(|_| !by_page).take(MAX_MOUNTS).collect()
@@ -260,8 +260,8 @@ fn kubernetes(
 ) -> Result<Option<Kubernetes>, Error> {
     let [ca, clients] = [CA, CLIENT_CA].map(|stem| components::kubernetes::authorities::authority(secrets, stem));
     let Some((ca, clients)) = ca.zip(clients) else { return Ok(None) };
-    let holder = Subject { days: 1, ..Subject::client("quorate:drill", Some(ADMINS)) };
-    let issued = pki::kubernetes::issue(&clients, holder, None, now)?;
+    let subject = Subject { days: 1, ..Subject::client("quorate:drill", Some(ADMINS)) };
+    let issued = pki::kubernetes::issue(&clients, subject, None, now)?;
     let workers = workers(cluster).into_iter().map(|host| (host.name.to_string(), host.address)).collect();
     Ok(Some(Kubernetes {
         address,
@@ -278,23 +278,28 @@ fn verdict(host: &Host, name: &str) -> Ingress {
 
 /// The first service whose health page clients get over plain HTTP.
 pub(crate) fn service<'c>(cluster: &'c Cluster) -> Option<(&'c Service, Ingress)> {
-    let own = |service: &Service| ![Capability::Database, Capability::Coordination].contains(&service.capability);
+    let has_no_dedicated_client =
+        |service: &Service| ![Capability::Database, Capability::Coordination].contains(&service.capability);
     let page = |service: &Service, route: &Route| {
         let Some(Health::Http { port, path }) = &service.health else { return None };
         let tls = cluster.endpoint(&route.endpoint)?.tls.as_ref();
         let at = route.at.iter().find(|at| tls.is_none_or(|tls| !tls.redirect && !tls.ports.contains(at)))?;
-        let below = path.strip_prefix(&route.path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', '?']));
+        let is_under_route =
+            path.strip_prefix(&route.path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', '?']));
         let host = route.hosts.first().map_or_else(|| cluster.name.clone(), |host| host.replace('*', "drill"));
         let address = SocketAddr::new(address_of(cluster, &route.endpoint)?, *at);
-        let taken = own(service)
-            && below
+        let is_usable = has_no_dedicated_client(service)
+            && is_under_route
             && route.port == *port
             && matches!(route.protocol, Protocol::Http | Protocol::Websocket);
-        taken.then(|| Ingress { address, host, path: path.clone(), expected: String::new() })
+        is_usable.then(|| Ingress { address, host, path: path.clone(), expected: String::new() })
     };
     let at_vip = |(service, vip): (&'c Service, IpAddr)| {
-        let Some(Health::Http { port, path }) = service.health.as_ref().filter(|_| own(service)) else { return None };
-        // There is no gateway in between that could connect to it with TLS.
+        let Some(Health::Http { port, path }) = service.health.as_ref().filter(|_| has_no_dedicated_client(service))
+        else {
+            return None;
+        };
+        // There is no gateway in between that could connect to the service with TLS.
         let address = service.tls_at(*port).is_none().then(|| SocketAddr::new(vip, *port))?;
         Some((service, Ingress { address, host: cluster.name.clone(), path: path.clone(), expected: String::new() }))
     };

@@ -13,7 +13,7 @@ pub enum RecoveryAction {
     Nothing,
     /// Reports why it takes no action.
     Report(Note),
-    /// Stops its server, which serves no clients, and deletes its saved view. It can then only join or bootstrap.
+    /// Stops its server, which is not serving clients, and deletes its saved view. It can then only join or bootstrap.
     Hold,
     /// Takes the lock if no report has changed, and bootstraps the cluster.
     Lead,
@@ -53,8 +53,8 @@ pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, 
     }
     let positions: Vec<_> = members.iter().filter_map(|m| Some((m.as_str(), &reports.get(m)?.position))).collect();
     let all_stopped = reports.values().all(is_stopped);
-    let chosen = match candidates(&positions) {
-        Ok(chosen) => chosen,
+    let eligible = match candidates(&positions) {
+        Ok(eligible) => eligible,
         // An unknown position may become known once the member has stopped. Other errors are permanent.
         Err(note) if all_stopped || note.code != code::GALERA_POSITION_UNKNOWN => return RecoveryAction::Report(note),
         Err(_) => vec![],
@@ -66,14 +66,15 @@ pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, 
         return RecoveryAction::Nothing;
     }
     let stopped = |m: &str| reports.get(m).is_none_or(|r| r.state == State::Stopped);
-    match chosen.iter().find(|m| !stopped(m)) {
-        None => RecoveryAction::Report(Note::new("galera-recovery-latest-stopped").with("hosts", chosen.join(", "))),
+    match eligible.iter().find(|m| !stopped(m)) {
+        None => RecoveryAction::Report(Note::new("galera-recovery-latest-stopped").with("hosts", eligible.join(", "))),
         Some(leader) if *leader == me && !locked => RecoveryAction::Lead,
         Some(leader) => RecoveryAction::Report(Note::new("galera-recovery-under-way").with("leader", leader)),
     }
 }
 
-/// Whether [`RecoveryAction::Rejoin`] can help. A lost member's report outlives it, and every etcd election prolongs that.
+/// Whether [`RecoveryAction::Rejoin`] can help. A failed member's report stays until its lease expires, and every etcd
+/// election restarts that lease, so a primary member must also be reachable.
 pub fn can_rejoin(reports: &BTreeMap<String, Report>, is_reachable: impl Fn(&str) -> bool) -> bool {
     reports.iter().any(|(host, report)| report.state == State::Primary && is_reachable(host))
 }

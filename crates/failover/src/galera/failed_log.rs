@@ -10,18 +10,18 @@ pub enum LogState {
     Fenced,
 }
 
-/// The log failed at some time between two checks. Only a member that was not the writer during that whole time is
-/// known to have no writes of its own.
+/// Detects writes that bypassed replication. A log fails at an unknown time between two checks, so only a member that
+/// was not the writer during that whole time is known to have no unreplicated writes.
 #[derive(Debug, Default)]
 pub struct BypassDetector {
     has_observed: bool,
-    /// From the last check that found a working log.
+    /// The standby epoch at the last check that found a working log.
     standby_epoch: Option<u64>,
 }
 
 impl BypassDetector {
-    /// Returns whether this check reveals such writes. `standby_epoch` is the writer's epoch just before the check, if it
-    /// could be read and does not name this member.
+    /// Returns whether this check reveals possibly unreplicated writes. `standby_epoch` is the writer's epoch just
+    /// before the check, if it could be read and does not name this member.
     pub fn observe(&mut self, state: LogState, standby_epoch: Option<u64>) -> bool {
         let is_first = !std::mem::replace(&mut self.has_observed, true);
         match state {
@@ -30,7 +30,7 @@ impl BypassDetector {
                 false
             }
             LogState::Failed => standby_epoch.is_none() || standby_epoch != self.standby_epoch,
-            // The previous daemon may have ended between the fence and its record.
+            // The previous daemon may have exited after fencing the member, but before recording that.
             LogState::Fenced => is_first,
         }
     }
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_member_that_was_never_the_writer_has_no_writes_of_its_own() {
+    fn a_failed_binlog_is_harmless_only_if_the_member_stayed_a_standby() {
         for (case, checks, expected) in [
             ("a standby", &[(Working, Some(1)), (Failed, Some(1)), (Fenced, None)][..], 0),
             ("the writer", &[(Working, None), (Failed, None), (Fenced, None)], 1),

@@ -2,8 +2,8 @@
 //!
 //! After a power loss, the members recover their saved view. If the views differ, or were deleted by a clean shutdown,
 //! they wait for each other indefinitely. The member with the latest writes must then bootstrap the cluster.
-//! [`candidates`] selects it, both for `quorate apply` and for the hosts. [`decide`] lets the hosts agree on it through
-//! etcd, without an operator.
+//! [`bootstrap_candidates`] selects it, both for `quorate apply` and for the hosts. [`decide`] lets the hosts agree on
+//! it through etcd, without an operator.
 //!
 //! Safety: no member bootstraps until every member has stopped and reported its position. A member that is stopped for
 //! recovery has deleted its saved view, so it can only join. The bootstrapping member takes a lock in the same etcd
@@ -48,7 +48,7 @@ pub struct Position {
     pub known: bool,
 }
 
-/// What a member is doing.
+/// The state of a member's server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum State {
@@ -72,7 +72,7 @@ pub enum State {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     pub state: State,
-    /// It has been in this state without progress for longer than a cluster needs to form by itself.
+    /// The member has been in this state without progress for longer than a cluster needs to form by itself.
     pub lasting: bool,
     pub position: Position,
 }
@@ -85,11 +85,11 @@ pub fn candidates<'m>(all: &[(&'m str, &Position)]) -> Result<Vec<&'m str>, Note
         let names: Vec<_> = all.iter().map(|(name, _)| *name).collect();
         return Err(Note::new(code::GALERA_POSITION_UNKNOWN).with("hosts", names.join(", ")));
     }
-    let named = |of: &dyn Fn(&Position) -> bool| {
-        let names: Vec<_> = positions.iter().filter(|(_, p)| of(p)).map(|(name, _)| *name).collect();
+    let names_where = |predicate: &dyn Fn(&Position) -> bool| {
+        let names: Vec<_> = positions.iter().filter(|(_, p)| predicate(p)).map(|(name, _)| *name).collect();
         names.join(", ")
     };
-    let empty = named(&|p| p.known && !p.formed);
+    let empty = names_where(&|p| p.known && !p.formed);
     if !empty.is_empty() {
         return Err(Note::new("galera-member-empty").with("hosts", empty));
     }
@@ -101,7 +101,7 @@ pub fn candidates<'m>(all: &[(&'m str, &Position)]) -> Result<Vec<&'m str>, Note
         let facts: Vec<_> = formed().map(|(n, p)| format!("{n} {}", p.uuid.as_deref().unwrap_or("?"))).collect();
         return Err(Note::new("galera-several-clusters").with("uuids", facts.join(", ")));
     }
-    let unknown = named(&|p| p.formed && (p.uuid.is_none() || p.seqno.is_none()));
+    let unknown = names_where(&|p| p.formed && (p.uuid.is_none() || p.seqno.is_none()));
     if !unknown.is_empty() {
         return Err(Note::new(code::GALERA_POSITION_UNKNOWN).with("hosts", unknown));
     }

@@ -20,8 +20,8 @@ pub struct ProgressTracker(Option<((State, Option<CatchUp>), Duration)>);
 impl ProgressTracker {
     /// Records an observation, and returns whether there has been no progress for [`STUCK_TIMEOUT`].
     pub fn is_stuck(&mut self, state: State, catching_up: Option<CatchUp>, now: Duration) -> bool {
-        let (seen, works) = ((state, catching_up), catching_up.is_some_and(|c| c.applying));
-        let since = self.0.filter(|(before, _)| *before == seen && !works).map_or(now, |(_, since)| since);
+        let (seen, is_applying) = ((state, catching_up), catching_up.is_some_and(|c| c.applying));
+        let since = self.0.filter(|(before, _)| *before == seen && !is_applying).map_or(now, |(_, since)| since);
         self.0 = Some((seen, since));
         now.saturating_sub(since) >= STUCK_TIMEOUT
     }
@@ -31,10 +31,10 @@ impl ProgressTracker {
 mod tests {
     use super::*;
 
-    /// The first second of ten minutes in which a member outside the group counts as stuck.
+    /// The first second of ten minutes in which a member outside the primary component counts as stuck.
     fn stuck(seen: impl Fn(u64) -> Option<CatchUp>) -> Option<u64> {
-        let mut since = ProgressTracker::default();
-        (0..600).find(|s| since.is_stuck(State::Outside, seen(*s), Duration::from_secs(*s)))
+        let mut tracker = ProgressTracker::default();
+        (0..600).find(|s| tracker.is_stuck(State::Outside, seen(*s), Duration::from_secs(*s)))
     }
 
     #[test]

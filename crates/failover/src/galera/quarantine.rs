@@ -11,7 +11,7 @@ use wire::Note;
 
 /// How long a quarantined member must be free of faults before it returns.
 const MIN_HOLD: Duration = Duration::from_secs(10);
-/// A member that stays out is a missing vote, so the backoff is short.
+/// A quarantined member is a missing vote, so the backoff is short.
 const MAX_HOLD: Duration = Duration::from_secs(80);
 /// A failure this soon after a return doubles the hold time.
 const RELAPSE_WINDOW: Duration = Duration::from_secs(30);
@@ -20,7 +20,7 @@ const MIN_STALL: Duration = Duration::from_millis(400);
 const STALL_WINDOW: Duration = Duration::from_secs(15);
 /// A server is unreliable once it has stalled this often, and for this long in total, within the window.
 const STALL_LIMIT: (usize, Duration) = (3, Duration::from_secs(3));
-/// A disconnect counts as a fault for this long, so that the peers can be asked when the link is back.
+/// A disconnect counts as a fault for this long, so that the peers can be queried when the link is back.
 const DISCONNECT_WINDOW: Duration = Duration::from_secs(2);
 
 /// The state that a member publishes to its peers.
@@ -35,7 +35,6 @@ pub enum Condition {
     Outside,
 }
 
-/// The local server's place in the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MemberStatus {
     Synced {
@@ -63,13 +62,13 @@ pub struct Observation {
     pub paused: bool,
 }
 
-/// The state of one server process.
+/// The quarantine state of one server process.
 #[derive(Debug, Default)]
 pub struct Quarantine {
     /// The time and the length of each recent stall.
     stalls: VecDeque<(Duration, Duration)>,
     last_disconnect: Option<Duration>,
-    /// It was synced, and the other votes were a majority without it.
+    /// The member was synced, and the other votes were a majority without it.
     was_dispensable: bool,
     isolation: Option<Isolation>,
     /// The time of the last return, and the hold time before it.
@@ -87,8 +86,8 @@ struct Isolation {
 }
 
 impl Quarantine {
-    /// Records an observation. The result must be published before [`Self::decide`] asks the peers, so that two members
-    /// cannot each leave in reliance on the other.
+    /// Records an observation. The result must be published before [`Self::decide`] queries the peers, so that two
+    /// members cannot each leave in reliance on the other.
     pub fn observe(&mut self, seen: &Observation) -> Condition {
         self.stalls.retain(|(at, _)| seen.now.saturating_sub(*at) < STALL_WINDOW);
         self.stalls.extend((seen.delay >= MIN_STALL).then_some((seen.now, seen.delay)));
@@ -118,7 +117,7 @@ impl Quarantine {
                 let reliable = peers().into_iter().filter(|peer| *peer == Condition::Reliable).count();
                 reliable > 0 && 2 * (reliable + arbitrators) > votes
             }),
-            // There is no time to ask the peers before Galera reconnects. The next review does.
+            // There is no time to query the peers before Galera reconnects. `review_isolation` queries them later.
             MemberStatus::NonPrimary if self.was_dispensable => {
                 self.fault(seen).or_else(|| Some(Note::new("galera-lost-contact")))
             }
@@ -174,7 +173,7 @@ impl Quarantine {
     }
 }
 
-/// How long a member that fails now stays out. `last_return` is the time of its last return, and how long it had to wait.
+/// The hold time of a member that fails now. `last_return` is the time of its last return, and the hold time before it.
 pub fn backoff(initial: Duration, last_return: Option<(Duration, Duration)>, now: Duration) -> Duration {
     let relapse = last_return.filter(|(at, _)| now.saturating_sub(*at) < RELAPSE_WINDOW);
     relapse.map_or(initial, |(_, hold)| MAX_HOLD.min(2 * hold))
@@ -225,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_stays_out_only_while_the_others_serve_without_it() {
+    fn a_member_is_quarantined_only_while_the_others_keep_quorum() {
         for (case, phases, expected) in [
             ("packet loss", "60:loss:RR 20::RR", &[0, 69][..]),
             ("two stalls", "2:stall,cut:RR 20::RR", &[]),

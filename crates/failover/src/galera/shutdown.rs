@@ -2,7 +2,7 @@
 
 use std::time::{Duration, SystemTime};
 
-/// An orderly stop leaves the group first, and then flushes the data for as long as it needs.
+/// An orderly stop leaves the cluster first, and then flushes the data for as long as it needs.
 const STUCK_STOP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The last write to a stopping server's redo log, and when it was first observed.
@@ -10,12 +10,12 @@ const STUCK_STOP_TIMEOUT: Duration = Duration::from_secs(20);
 pub struct Shutdown(Option<(SystemTime, Duration)>);
 
 impl Shutdown {
-    /// Whether to kill the server. `leaving` is the time of its last write, while it is stopping and still in the group.
+    /// Whether to kill the server. `last_write` is set only while the server is stopping and still in the cluster.
     ///
     /// A server that writes may be rolling back a large transaction, and an upgrade of MariaDB needs it to finish.
-    pub fn is_stuck(&mut self, leaving: Option<SystemTime>, paused: bool, now: Duration) -> bool {
-        let unchanged = self.0.filter(|(written, _)| Some(*written) == leaving && !paused);
-        self.0 = unchanged.or(leaving.map(|written| (written, now)));
+    pub fn is_stuck(&mut self, last_write: Option<SystemTime>, paused: bool, now: Duration) -> bool {
+        let unchanged = self.0.filter(|(written, _)| Some(*written) == last_write && !paused);
+        self.0 = unchanged.or(last_write.map(|written| (written, now)));
         self.0.take_if(|(_, since)| now.saturating_sub(*since) >= STUCK_STOP_TIMEOUT).is_some()
     }
 }

@@ -1,6 +1,7 @@
-//! Recognizes a second primary component, which `pc.bootstrap` or `galera_new_cluster` creates alongside a running cluster.
+//! Detects split brain: a second primary component, which `pc.bootstrap` or `galera_new_cluster` creates alongside a
+//! running cluster.
 //!
-//! A small component is not wrong by itself: members that leave gracefully reduce the quorum.
+//! A small component is not an error by itself: members that leave gracefully reduce the quorum.
 
 /// The size of the largest primary component among `peers` that shares no member with `own`.
 ///
@@ -18,13 +19,13 @@ pub struct Split {
     pub rival: usize,
 }
 
-/// What a member does about a split. Each response includes the ones before it.
+/// A member's response to a split brain. Each response includes the ones before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SplitResponse {
     None,
     /// Of two equal components, only an operator knows which one to keep.
     Report,
-    /// The member's data must not rejoin as it is, but the operator has paused automatic repairs.
+    /// Marks the data as diverged, so that it cannot rejoin. Used while the operator has paused automatic repairs.
     MarkForked,
     Resync,
 }
@@ -54,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_confirmed_smaller_component_is_resynced() {
+    fn a_confirmed_split_brain_resyncs_only_the_smaller_component() {
         use SplitResponse::{MarkForked, None as Wait, Report, Resync};
         let (smaller, equal) = (Some(Split { own: 1, rival: 2 }), Some(Split { own: 1, rival: 1 }));
         for (case, paused, observed, expected) in [
@@ -70,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn only_disjoint_primary_components_are_rivals() {
+    fn only_disjoint_primary_components_are_a_split_brain() {
         let view = |text: &str| Vec::from_iter(text.chars().map(|member| member.to_string().replace('_', "")));
         for (case, own, peers, expected) in [
             ("one cluster", "abc", ["abc", "abc"], None),

@@ -18,12 +18,11 @@ fn members() -> Vec<String> {
     MEMBERS.map(str::to_owned).to_vec()
 }
 
-/// What each member does.
 fn acts(reports: [Option<Report>; 3]) -> [String; 3] {
     let known: BTreeMap<_, _> = MEMBERS.iter().zip(reports).filter_map(|(m, r)| Some(((*m).to_owned(), r?))).collect();
     MEMBERS.map(|me| match decide(me, &members(), &known, false) {
         RecoveryAction::Report(note) => note.to_string(),
-        act => format!("{act:?}"),
+        action => format!("{action:?}"),
     })
 }
 
@@ -48,7 +47,7 @@ fn no_member_bootstraps_while_the_lock_is_held() {
 }
 
 #[test]
-fn a_group_is_given_time_to_form_by_itself() {
+fn recovery_waits_for_the_cluster_to_form_by_itself() {
     let waiting = |lasting| Some(Report { lasting, ..report(State::Waiting, at(7)) });
     assert_eq!(acts([waiting(true), waiting(true), waiting(false)]), ["Nothing", "Nothing", "Nothing"]);
     let busy = Some(report(State::Busy, at(7)));
@@ -82,7 +81,7 @@ fn unknown_or_conflicting_positions_block_recovery() {
 #[test]
 fn an_interrupted_joiner_neither_blocks_recovery_nor_bootstraps() {
     let held = |position| Some(report(State::Held, position));
-    // Whether its old data were still there or not.
+    // With and without its old data.
     for formed in [true, false] {
         let replaced = || held(Position { given_up: true, known: true, formed, ..Position::default() });
         let waits = "galera-recovery-under-way leader=b";
@@ -104,7 +103,7 @@ fn a_manually_stopped_member_stays_stopped() {
 }
 
 #[test]
-fn members_join_a_group_one_after_another() {
+fn members_join_the_primary_component_one_at_a_time() {
     use State::{Failed, Held, Outside, Primary, Waiting};
     assert_eq!(acts_in([(Held, 7), (Primary, 9), (Held, 9)]), ["Join", "Nothing", "galera-recovery-queued"]);
     assert_eq!(acts_in([(Primary, 7), (Primary, 9), (Held, 9)]), ["Nothing", "Nothing", "Join"]);
@@ -116,7 +115,7 @@ fn members_join_a_group_one_after_another() {
 }
 
 #[test]
-fn the_last_report_of_a_lost_member_restarts_no_survivor() {
+fn a_stale_report_of_an_unreachable_primary_triggers_no_rejoin() {
     let states = [State::Outside, State::Outside, State::Primary];
     let reports = members().into_iter().zip(states.map(|state| report(state, at(7)))).collect();
     assert_eq!(["b", "c"].map(|lost| can_rejoin(&reports, |host| host != lost)), [true, false]);
@@ -133,30 +132,34 @@ fn recovery_never_bootstraps_a_new_cluster() {
 #[test]
 fn every_order_of_actions_ends_in_one_cluster() {
     use State::{Failed, Held, Outside, Primary, Waiting};
-    fn walk(world: &BTreeMap<String, Report>, led: Option<&str>, seen: &mut Vec<(BTreeMap<String, Report>, bool)>) {
-        if seen.contains(&(world.clone(), led.is_some())) {
+    fn walk(
+        reports: &BTreeMap<String, Report>,
+        bootstrapper: Option<&str>,
+        seen: &mut Vec<(BTreeMap<String, Report>, bool)>,
+    ) {
+        if seen.contains(&(reports.clone(), bootstrapper.is_some())) {
             return;
         }
-        seen.push((world.clone(), led.is_some()));
-        let latest = world.values().filter_map(|r| r.position.seqno).max();
+        seen.push((reports.clone(), bootstrapper.is_some()));
+        let latest = reports.values().filter_map(|r| r.position.seqno).max();
         let mut moved = false;
         for me in MEMBERS {
-            let act = decide(me, &members(), world, led.is_some());
-            let mut next = world.clone();
+            let action = decide(me, &members(), reports, bootstrapper.is_some());
+            let mut next = reports.clone();
             let own = next.get_mut(me).unwrap();
-            match act {
+            match action {
                 RecoveryAction::Nothing | RecoveryAction::Report(_) => continue,
                 RecoveryAction::Hold => own.state = Held,
                 RecoveryAction::Lead => {
-                    assert_eq!((led, own.position.seqno), (None, latest));
+                    assert_eq!((bootstrapper, own.position.seqno), (None, latest));
                     own.state = Primary;
                 }
                 RecoveryAction::Join | RecoveryAction::Rejoin => (own.state, own.position.seqno) = (Primary, latest),
             }
             moved = true;
-            walk(&next, if act == RecoveryAction::Lead { Some(me) } else { led }, seen);
+            walk(&next, if action == RecoveryAction::Lead { Some(me) } else { bootstrapper }, seen);
         }
-        assert!(moved || world.values().all(|r| r.state == Primary), "stuck: {world:?}");
+        assert!(moved || reports.values().all(|r| r.state == Primary), "stuck: {reports:?}");
     }
     for states in [[Waiting; 3], [Failed; 3], [Waiting, Failed, Outside], [Outside; 3], [Held, Waiting, Failed]] {
         for seqnos in [[7, 7, 7], [7, 8, 9], [9, 8, 9]] {

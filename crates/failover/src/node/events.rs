@@ -1,4 +1,4 @@
-//! Applies events to the node's state. It decides only what follows directly from a reply.
+//! Applies events to the node's state. It takes only the decisions that follow directly from a reply.
 
 use std::time::Duration;
 
@@ -19,14 +19,14 @@ impl Node {
             Event::InMaintenance(hosts) => self.in_maintenance = hosts,
             Event::Impaired(hosts) => self.impaired = hosts,
             Event::PeersAnswered { sent, confirmed } => self.on_peer_confirmations(now, sent, &confirmed, out),
-            Event::EtcdFacts { view, as_of: asked } => self.on_etcd_facts(now, view, asked, out),
-            Event::ServerFacts { local, as_of: asked } => {
+            Event::EtcdFacts { view, as_of } => self.on_etcd_facts(now, view, as_of, out),
+            Event::ServerFacts { local, as_of } => {
                 // Replies can arrive out of order.
-                if self.local.as_ref().is_some_and(|at| at.as_of > asked) {
+                if self.local.as_ref().is_some_and(|at| at.as_of > as_of) {
                     return;
                 }
                 match local.server {
-                    Server::Unresponsive => self.unresponsive_since = self.unresponsive_since.or(Some(asked)),
+                    Server::Unresponsive => self.unresponsive_since = self.unresponsive_since.or(Some(as_of)),
                     Server::Up(_) | Server::Stopped => self.unresponsive_since = None,
                 }
                 if local.busy {
@@ -34,12 +34,12 @@ impl Node {
                 }
                 self.orders.stop_requested_at =
                     self.orders.stop_requested_at.filter(|_| local.server != Server::Stopped);
-                self.local = Some(Observed { value: local, as_of: asked });
+                self.local = Some(Observed { value: local, as_of });
             }
-            Event::Claimed { stored, sent } if self.lanes.etcd_write == Some(EtcdWrite::Reacquire) => {
-                self.on_reacquire_result(now, stored, sent, out);
+            Event::Claimed { stored: outcome, sent } if self.lanes.etcd_write == Some(EtcdWrite::Reacquire) => {
+                self.on_reacquire_result(now, outcome, sent, out);
             }
-            Event::Claimed { stored, sent } => self.on_claim_result(now, stored, sent, out),
+            Event::Claimed { stored: outcome, sent } => self.on_claim_result(now, outcome, sent, out),
             Event::Renewed { sent } => {
                 self.lanes.renewing = false;
                 self.on_keep_alive(sent, out);
@@ -52,15 +52,15 @@ impl Node {
                     lead.renew_at = now + self.settings.timing.renew / 5;
                 }
             }
-            Event::RecordUpdated(stored) => self.on_record_update_result(now, stored),
-            Event::ReportPublished(stored) => {
+            Event::RecordUpdated(outcome) => self.on_record_update_result(now, outcome),
+            Event::ReportPublished(outcome) => {
                 let published_report =
-                    self.lanes.pending_report.take().filter(|_| matches!(stored, WriteOutcome::Done(_)));
+                    self.lanes.pending_report.take().filter(|_| matches!(outcome, WriteOutcome::Done(_)));
                 self.on_heartbeat_result(now, published_report.is_some(), out);
                 if published_report.is_none() {
                     (self.next_report_at, self.report_failed_at) = (now + REPORT_RETRY_INTERVAL, now);
                 }
-                if let (WriteOutcome::Done(revision), Some(report)) = (stored, published_report) {
+                if let (WriteOutcome::Done(revision), Some(report)) = (outcome, published_report) {
                     self.last_report = Some(Observed { value: report.clone(), as_of: now });
                     let me = self.settings.me.clone();
                     if let Some(at) = &mut self.view
@@ -100,7 +100,7 @@ impl Node {
                     Task::Start(_) | Task::Rebuild(_) | Task::Follow(_) | Task::AuditLog if !done => {
                         self.retry_at = now + RETRY_INTERVAL
                     }
-                    // A completed clone satisfies both reasons for one.
+                    // A completed clone fulfils a rebuild command and replaces a broken log.
                     Task::Rebuild(_) => (self.orders.rebuild, self.log_broken_at) = (false, None),
                     Task::RestartLog { .. } => {
                         if let Phase::Lead(lead) = &mut self.phase {
@@ -119,9 +119,9 @@ impl Node {
                 self.lanes.admitting = false;
                 self.admitted = Some(Observed { value: hosts, as_of: now });
             }
-            Event::Ordered(order) => {
+            Event::Ordered(command) => {
                 self.orders.received_at = now;
-                match order {
+                match command {
                     OperatorCommand::Bootstrap => self.orders.bootstrap = true,
                     OperatorCommand::Force => self.orders.force = true,
                     OperatorCommand::PrepareStop => {
@@ -129,7 +129,7 @@ impl Node {
                     }
                     OperatorCommand::Pause(paused) => self.orders.pause = self.own_record().and(Some(paused)),
                     OperatorCommand::Rebuild => self.orders.rebuild = true,
-                    // A host without the lease drops the order, so that it does not switch over after a later
+                    // A host without the lease drops the command, so that it does not switch over after a later
                     // promotion.
                     OperatorCommand::Switchover { to } => {
                         self.orders.switchover = matches!(self.phase, Phase::Lead(_)).then_some(to);
@@ -164,9 +164,9 @@ impl Node {
     }
 
     /// The lease is counted from when the claim was sent, which is no later than its start in etcd.
-    fn on_claim_result(&mut self, now: Duration, stored: WriteOutcome, sent: Duration, out: &mut Vec<Action>) {
+    fn on_claim_result(&mut self, now: Duration, outcome: WriteOutcome, sent: Duration, out: &mut Vec<Action>) {
         self.lanes.etcd_write = None;
-        let WriteOutcome::Done(epoch) = stored else {
+        let WriteOutcome::Done(epoch) = outcome else {
             // If the claim succeeded without a reply, a later view shows this host as the leader, and it releases that
             // key.
             self.lanes.view_stale_before = now;
@@ -192,16 +192,16 @@ impl Node {
     }
 
     /// A committed update is applied to the view at once. Otherwise, decisions wait for a new read of etcd.
-    fn on_record_update_result(&mut self, now: Duration, stored: WriteOutcome) {
-        let work = self.lanes.etcd_write.take();
-        match (stored, work, &mut self.view) {
-            (WriteOutcome::Done(revision), Some(EtcdWrite::Amend(amendment)), Some(at)) => {
+    fn on_record_update_result(&mut self, now: Duration, outcome: WriteOutcome) {
+        let pending = self.lanes.etcd_write.take();
+        match (outcome, pending, &mut self.view) {
+            (WriteOutcome::Done(revision), Some(EtcdWrite::Amend(update)), Some(at)) => {
                 at.value.revision = at.value.revision.max(revision);
                 self.lanes.settled_revision = Some(revision);
-                if amendment.record.primary.host == self.settings.me {
-                    self.lineage = Some(amendment.record.lineage);
+                if update.record.primary.host == self.settings.me {
+                    self.lineage = Some(update.record.lineage);
                 }
-                at.value.record = Some((amendment.record, revision));
+                at.value.record = Some((update.record, revision));
             }
             (WriteOutcome::Unknown, ..) => {
                 self.lanes.settled_revision = None;

@@ -1,4 +1,4 @@
-//! What a primary does when its deadline passes or its leader key disappears.
+//! Handles a primary whose lease deadline has passed, or whose leader key has disappeared.
 //!
 //! If another host may take over, the server is killed, so that its unacknowledged commits can be truncated. Otherwise a kill
 //! would only add a crash recovery to the outage: the primary blocks clients while it has no lease, and acquires a new one.
@@ -39,32 +39,32 @@ impl Node {
         let (Phase::Lead(lead), Some(view), Some(record)) = (&self.phase, self.view(), self.own_record()) else {
             return false;
         };
-        let free = view.leader.as_ref().is_none_or(|leader| leader.host == self.me());
-        lead.lease.opened && free && (!allows_failover(record) || self.is_confirmed_by_peers(now))
+        let is_lease_free = view.leader.as_ref().is_none_or(|leader| leader.host == self.me());
+        lead.lease.opened && is_lease_free && (!allows_failover(record) || self.is_confirmed_by_peers(now))
     }
 
     pub(super) fn reacquire(&mut self, out: &mut Vec<Action>) {
         // The response to a renewal of the old lease must not be applied to the new one.
         let Some(view) = self.view().filter(|_| self.etcd_idle() && !self.lanes.renewing) else { return };
-        let (work, action) = match &view.leader {
+        let (write, action) = match &view.leader {
             // An earlier attempt succeeded without a response, so its lease is unknown.
             Some(leader) => (EtcdWrite::Release, Action::Release { epoch: leader.epoch }),
             None => (EtcdWrite::Reacquire, Action::Claim { record: view.record_revision() }),
         };
-        self.lanes.etcd_write = Some(work);
+        self.lanes.etcd_write = Some(write);
         out.push(action);
     }
 
     pub(super) fn on_reacquire_result(
         &mut self,
         now: Duration,
-        stored: WriteOutcome,
+        outcome: WriteOutcome,
         sent: Duration,
         out: &mut Vec<Action>,
     ) {
         self.lanes.etcd_write = None;
         self.lanes.view_stale_before = now;
-        let (WriteOutcome::Done(epoch), Phase::Lead(lead), Some(view)) = (stored, &mut self.phase, &mut self.view)
+        let (WriteOutcome::Done(epoch), Phase::Lead(lead), Some(view)) = (outcome, &mut self.phase, &mut self.view)
         else {
             return;
         };

@@ -1,8 +1,8 @@
-//! How a primary keeps serving without etcd.
+//! Failsafe mode: keeps a primary serving during an etcd outage.
 //!
-//! A member that cannot read etcd promises, on request, not to acquire the lease for `ttl`. If all other members promise,
-//! the primary extends its deadline by `fence`, which leaves the usual margin. The record cannot change meanwhile, so commits
-//! still wait for the same replica.
+//! A member that cannot read etcd promises, on request, not to acquire the lease for `ttl`. If all other members
+//! promise, the primary extends its deadline by `fence`, which keeps the usual safety margin. The record cannot change
+//! meanwhile, so commits still wait for the same replica.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use std::time::Duration;
 use super::{Node, Phase};
 use crate::Action;
 
-/// The primary's side.
+/// The primary's failsafe state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Failsafe {
     requested_at: Option<Duration>,
@@ -25,7 +25,7 @@ impl Failsafe {
 }
 
 impl Node {
-    /// Promises not to become the primary, and returns for how long the present one may rely on that.
+    /// Promises not to become the primary, and returns for how long the current primary may rely on that.
     ///
     /// A member that reads etcd refuses, so a primary that alone has lost etcd is replaced. It keeps confirming briefly
     /// after an outage, because the primary may reconnect later.
@@ -38,7 +38,7 @@ impl Node {
         })
     }
 
-    /// The driver stores this before it passes a confirmation on, and gives it to the next agent process.
+    /// The driver stores this before it sends a confirmation, and passes it to the next agent process.
     pub fn promised_until(&self) -> Duration {
         self.promised_until
     }
@@ -86,7 +86,7 @@ impl Node {
         let Phase::Lead(lead) = &mut self.phase else { return };
         let mut others = self.settings.hosts.iter().filter(|host| **host != self.settings.me);
         let shortest =
-            others.try_fold(self.settings.timing.fence, |least, host| Some(least.min(*confirmed.get(host)?)));
+            others.try_fold(self.settings.timing.fence, |minimum, host| Some(minimum.min(*confirmed.get(host)?)));
         // After the deadline, another host may have been the primary in between.
         if let Some(valid_for) = shortest.filter(|_| now < lead.lease.until) {
             lead.failsafe.confirmed_until = sent + valid_for;

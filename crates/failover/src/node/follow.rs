@@ -16,9 +16,9 @@ impl Node {
             out.push(Action::CloseGate);
         }
         self.release_virtual_ip(out);
-        let waits = self.follow_step(now, out);
-        if let Phase::Follow { waits: known } = &mut self.phase {
-            *known = waits;
+        let wait_reason = self.follow_step(now, out);
+        if let Phase::Follow { waits: stored_reason } = &mut self.phase {
+            *stored_reason = wait_reason;
             self.serve_reads(now, out);
         }
     }
@@ -26,19 +26,19 @@ impl Node {
     /// Opens a replica's client port for reads, with a deadline as on the primary. If the server is unresponsive, its
     /// state is unknown, and readers keep access until the current deadline.
     fn serve_reads(&mut self, now: Duration, out: &mut Vec<Action>) {
-        let reads = match self.local().map(|s| &s.server) {
-            Some(Server::Up(up)) => {
-                let current = self.record().is_none_or(|record| record.log_broken_at.is_none());
-                current
-                    && !up.writable
-                    && up.source.as_ref().is_some_and(|s| !s.diverged && !s.rows_differ)
+        let may_serve_reads = match self.local().map(|s| &s.server) {
+            Some(Server::Up(status)) => {
+                let is_log_intact = self.record().is_none_or(|record| record.log_broken_at.is_none());
+                is_log_intact
+                    && !status.writable
+                    && status.source.as_ref().is_some_and(|s| !s.diverged && !s.rows_differ)
                     && !self.lanes.killing
             }
             Some(Server::Unresponsive) if !self.lanes.killing => return,
             _ => false,
         };
         let validity = self.settings.timing.fence;
-        if !reads {
+        if !may_serve_reads {
             if self.client_port.read_until.take().is_some() {
                 out.push(Action::CloseGate);
             }
@@ -51,8 +51,8 @@ impl Node {
     /// Takes the next step as a replica. Returns why it waits, unless it is replicating normally.
     fn follow_step(&mut self, now: Duration, out: &mut Vec<Action>) -> Option<&'static str> {
         // The server is writable without a lease, for example because the agent was down for too long.
-        if let Some(up) = self.up().filter(|up| up.writable && self.server_idle() && !self.is_paused()) {
-            if up.source.is_some() {
+        if let Some(status) = self.up().filter(|status| status.writable && self.server_idle() && !self.is_paused()) {
+            if status.source.is_some() {
                 self.start_task(Task::RestoreReadOnly(true), out);
             } else {
                 self.fence("stray-primary", false, out);
@@ -93,19 +93,20 @@ impl Node {
         }
     }
 
-    /// There is no record: the database is new, or etcd has lost its data. Only an operator's order bootstraps it.
+    /// There is no record: the database is new, or etcd has lost its data. Only an operator's command bootstraps it.
     fn bootstrap_if_ordered(&mut self, now: Duration, view: &EtcdFacts, out: &mut Vec<Action>) -> Option<&'static str> {
         // Epochs can restart with a new etcd, so the old lineage number is meaningless.
         self.lineage = None;
         let can_bootstrap = match self.local().map(|s| s.server.clone()) {
             Some(Server::Stopped) => true,
-            Some(Server::Up(up)) => match &up.source {
+            Some(Server::Up(status)) => match &status.source {
                 None => true,
-                // A replica whose record was lost with etcd's members: it keeps all that it has received.
+                // A replica whose record was lost with etcd's members: it first applies everything that it has
+                // received.
                 Some(source) => {
                     if self.orders.bootstrap && source.io {
                         self.start_task(Task::StopIo, out);
-                    } else if self.orders.bootstrap && up.written.covers(&source.received) {
+                    } else if self.orders.bootstrap && status.written.covers(&source.received) {
                         self.start_task(Task::Detach, out);
                     }
                     false
@@ -132,7 +133,7 @@ impl Node {
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
-        // The promotion that this host held off for is complete.
+        // The promotion for which this host delayed its claim is complete.
         self.no_claim_before = Duration::ZERO;
         self.orders.pause = None;
         if record.log_broken_at.is_some() {
@@ -142,10 +143,12 @@ impl Node {
             return self.rebuild(now, "ordered", record, leader, out);
         }
         if record.paused {
-            // Commits must not wait for a replica that the operator has stopped, so its role still moves.
-            if let Some(up) = self.up().filter(|up| up.source.as_ref().is_some_and(|s| s.io && s.sql)).cloned() {
-                self.update_semi_sync(record, &up, view, out);
-                return up
+            // Commits must not wait for a replica that the operator has stopped, so the synchronous role still moves.
+            if let Some(status) =
+                self.up().filter(|status| status.source.as_ref().is_some_and(|s| s.io && s.sql)).cloned()
+            {
+                self.update_semi_sync(record, &status, view, out);
+                return status
                     .source
                     .is_none_or(|it| it.host != leader.host || it.diverged || it.unaudited)
                     .then_some("paused");
@@ -156,8 +159,8 @@ impl Node {
             return self.rebuild(now, "log-broken", record, leader, out);
         }
         let Some(local) = self.local() else { return Some("no-sight") };
-        let up = match &local.server {
-            Server::Up(up) => up.clone(),
+        let status = match &local.server {
+            Server::Up(status) => status.clone(),
             // The primary has every acknowledged write, so the clone discards only unacknowledged ones.
             Server::Stopped if self.recovery_failed => {
                 return self.rebuild(now, "recovery-failed", record, leader, out);
@@ -170,20 +173,24 @@ impl Node {
             }
             Server::Unresponsive => return Some("server-silent"),
         };
-        if up.source.as_ref().is_some_and(|source| source.unaudited) {
+        if status.source.as_ref().is_some_and(|source| source.unaudited) {
             if now >= self.retry_at {
                 self.start_task(Task::AuditLog, out);
             }
             return Some("audit");
         }
-        if up.log == BinaryLog::Failed && !up.out_of_space && self.server_idle() && self.stop_blocker(now).is_none() {
+        if status.log == BinaryLog::Failed
+            && !status.out_of_space
+            && self.server_idle()
+            && self.stop_blocker(now).is_none()
+        {
             self.fence("log-failed", false, out);
             return None;
         }
         let same_lineage = self.lineage() == Some(record.lineage);
-        let Some(source) = up.source.as_ref().filter(|s| same_lineage && s.host == leader.host) else {
+        let Some(source) = status.source.as_ref().filter(|s| same_lineage && s.host == leader.host) else {
             // Transactions beyond the start of the lineage were never acknowledged, and the primary lacks them.
-            if !same_lineage && !record.begins.covers(&up.written) {
+            if !same_lineage && !record.begins.covers(&status.written) {
                 let why = if record.begins.is_empty() { "log-broken" } else { "unacknowledged" };
                 return self.rebuild(now, why, record, leader, out);
             }
@@ -203,7 +210,7 @@ impl Node {
             self.start_task(Task::StartIo, out);
             return Some("not-receiving");
         }
-        self.update_semi_sync(record, &up, view, out);
+        self.update_semi_sync(record, &status, view, out);
         None
     }
 
@@ -223,30 +230,30 @@ impl Node {
 
     /// Starts a task that makes this host's log a prefix of the primary's. Returns whether it started.
     fn start_copy(&mut self, now: Duration, record: &Record, task: Task, out: &mut Vec<Action>) -> bool {
-        let can = now >= self.retry_at && self.server_idle();
-        if can {
+        let can_start = now >= self.retry_at && self.server_idle();
+        if can_start {
             self.lanes.copy_lineage = Some(record.lineage);
             self.start_task(task, out);
         }
-        can
+        can_start
     }
 
     /// Enables acknowledgements only after this host's report announces them, and disables them as soon as they are not
     /// wanted.
-    fn update_semi_sync(&mut self, record: &Record, up: &ServerStatus, view: &EtcdFacts, out: &mut Vec<Action>) {
-        let wanted = self.record_requires_acks(record, up, view);
-        let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == up.instance);
-        if wanted != up.semi_replica && (!wanted || declared) {
+    fn update_semi_sync(&mut self, record: &Record, status: &ServerStatus, view: &EtcdFacts, out: &mut Vec<Action>) {
+        let wanted = self.record_requires_acks(record, status, view);
+        let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == status.instance);
+        if wanted != status.semi_replica && (!wanted || declared) {
             self.start_task(Task::SemiReplica(wanted), out);
         }
     }
 
     /// Whether the record requires this server instance to acknowledge.
-    pub(super) fn record_requires_acks(&self, record: &Record, up: &ServerStatus, view: &EtcdFacts) -> bool {
+    pub(super) fn record_requires_acks(&self, record: &Record, status: &ServerStatus, view: &EtcdFacts) -> bool {
         let me = self.me();
         match record.member(me) {
-            Some(member) if member.instance == up.instance => {
-                // Where two are named, the one that is not wanted leaves as soon as the other one acknowledges.
+            Some(member) if member.instance == status.instance => {
+                // If the record has two replicas, the outgoing one stops acknowledging once the other starts.
                 let leaves = record.sync.len() > 1 && record.wanted.as_deref().is_some_and(|w| w != me);
                 let replaced = record.wanted.as_ref().and_then(|w| view.report(w)).is_some_and(|r| r.semi);
                 !(leaves && replaced)
@@ -311,19 +318,19 @@ impl Node {
     /// Whether this host may acquire the lease now, and in which role.
     pub(super) fn eligibility(&self, record: &Record, view: &EtcdFacts) -> Eligibility {
         let Some(Observed { value: local, .. }) = &self.local else { return Eligibility::None };
-        let last = record.primary.host == self.me() && local.data.as_ref() == Some(&record.primary.data);
+        let is_last_primary = record.primary.host == self.me() && local.data.as_ref() == Some(&record.primary.data);
         match &local.server {
-            Server::Stopped if last => Eligibility::LastPrimary,
-            Server::Up(up) if last && up.source.is_none() && self.rolled_back_behind().is_none() => {
+            Server::Stopped if is_last_primary => Eligibility::LastPrimary,
+            Server::Up(status) if is_last_primary && status.source.is_none() && self.rolled_back_behind().is_none() => {
                 Eligibility::LastPrimary
             }
-            Server::Up(up) => {
-                let same = record.member(self.me()).is_some_and(|m| m.instance == up.instance);
-                let applies = up.source.as_ref().is_none_or(|s| s.sql && !s.diverged && !s.rows_differ);
+            Server::Up(status) => {
+                let is_same_instance = record.member(self.me()).is_some_and(|m| m.instance == status.instance);
+                let is_applying = status.source.as_ref().is_none_or(|s| s.sql && !s.diverged && !s.rows_differ);
                 // Another replica's received position is valid only for the instance in the record.
-                let known = |m: &&Member| view.report(&m.host).is_some_and(|r| r.instance == m.instance);
-                let all_reported = record.sync.iter().filter(|m| m.host != self.me()).all(|m| known(&m));
-                if same && applies && all_reported && !record.paused {
+                let has_reported = |m: &&Member| view.report(&m.host).is_some_and(|r| r.instance == m.instance);
+                let all_reported = record.sync.iter().filter(|m| m.host != self.me()).all(|m| has_reported(&m));
+                if is_same_instance && is_applying && all_reported && !record.paused {
                     Eligibility::SyncReplica
                 } else {
                     Eligibility::None
@@ -344,22 +351,22 @@ impl Node {
 
     /// A forced failover: records this host as the synchronous replica, even if it lacks writes.
     fn force_failover(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
-        let up = match self.local().map(|s| s.server.clone()) {
-            Some(Server::Up(up)) if !up.writable => up,
-            // The primary role keeps the log's tail.
+        let status = match self.local().map(|s| s.server.clone()) {
+            Some(Server::Up(status)) if !status.writable => status,
+            // Starting as a primary keeps the log's tail.
             Some(Server::Stopped) if now >= self.retry_at => return self.start_task(Task::Start(Role::Primary), out),
             _ => return,
         };
-        if up.source.as_ref().is_some_and(|s| !s.sql || s.diverged || s.rows_differ) {
+        if status.source.as_ref().is_some_and(|s| !s.sql || s.diverged || s.rows_differ) {
             // Received transactions that it cannot apply are discarded too.
             return self.start_task(Task::Detach, out);
         }
         if self.etcd_idle() && self.server_idle() {
-            let member = Member { host: self.me().to_owned(), instance: up.instance.clone() };
+            let member = Member { host: self.me().to_owned(), instance: status.instance.clone() };
             let record = Record { sync: vec![member], wanted: None, handover: None, paused: false, ..record.clone() };
-            let amendment =
+            let update =
                 RecordUpdate { record, expected_revision: view.record_revision(), epoch: None, unchanged: [].into() };
-            self.send_record_update(amendment, out);
+            self.send_record_update(update, out);
         }
     }
 }

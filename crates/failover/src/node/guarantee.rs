@@ -1,7 +1,7 @@
 //! Checks that the primary's commits are logged and wait for the synchronous replica.
 //!
 //! When either is no longer true, the primary blocks clients, and then removes all failover candidates from the record.
-//! Replicas return through the usual addition, which proves that they are complete.
+//! Replicas must then become synchronous again in the usual way, which proves that they have every write.
 
 use std::time::Duration;
 
@@ -18,18 +18,21 @@ const RESTORE_TIMEOUT: Duration = Duration::from_secs(10);
 impl Node {
     /// Called after every event, so that neither a fence nor a new report erases the evidence.
     pub(super) fn check_guarantee(&mut self, out: &mut Vec<Action>) {
-        let (Some(up), Some(record), Phase::Lead(lead)) = (self.up(), self.own_record(), &self.phase) else { return };
-        if up.source.is_some() {
+        let (Some(status), Some(record), Phase::Lead(lead)) = (self.up(), self.own_record(), &self.phase) else {
+            return;
+        };
+        if status.source.is_some() {
             return;
         }
-        // The report covers a reset while the agent was not running.
-        let reported = self.view().and_then(|view| view.report(self.me())).filter(|it| it.instance == up.instance);
+        // The last report reveals a log reset that happened while the agent was not running.
+        let reported = self.view().and_then(|view| view.report(self.me())).filter(|it| it.instance == status.instance);
         let highest =
-            reported.map_or(0, |it| it.applied.sequence()).max(lead.highest_sequence).max(up.written.sequence());
-        let broken = up.log != BinaryLog::Complete || (lead.lease.opened && up.written.sequence() < highest);
-        // The mode can be turned off and on again between two inspections.
-        let fallbacks = up.fallbacks;
-        let was_off = !up.semi_primary || (fallbacks > 0 && lead.fallbacks.is_some_and(|before| before != fallbacks));
+            reported.map_or(0, |it| it.applied.sequence()).max(lead.highest_sequence).max(status.written.sequence());
+        let broken = status.log != BinaryLog::Complete || (lead.lease.opened && status.written.sequence() < highest);
+        // The mode can be turned off and on again between two probes.
+        let fallbacks = status.fallbacks;
+        let was_off =
+            !status.semi_primary || (fallbacks > 0 && lead.fallbacks.is_some_and(|before| before != fallbacks));
         let semi_sync_bypassed = !record.sync.is_empty() && (lead.semi_sync_bypassed || (lead.lease.opened && was_off));
         let (recorded, paused) = (record.log_broken_at.is_some(), record.paused);
         self.log_broken_at = self.log_broken_at.or(broken.then_some(highest)).filter(|_| !recorded);
@@ -54,14 +57,14 @@ impl Node {
         self.update_record(Record { sync: vec![], wanted: None, handover: None, log_broken_at, ..record.clone() }, out);
     }
 
-    /// Why no replica can be synchronous at present, whatever it has received.
+    /// Why no replica can be synchronous at present, regardless of its position.
     pub fn sync_blocker(&self) -> Option<&'static str> {
-        let (up, view, record) = (self.up()?, self.view()?, self.own_record()?);
+        let (status, view, record) = (self.up()?, self.view()?, self.own_record()?);
         let members = view.reports.values().filter(|(report, _)| report.semi).count();
         let observed = self.local.as_ref()?.as_of;
         if record.log_broken_at.is_some() {
-            Some(if up.log == BinaryLog::Filtered { "log-filtered" } else { "log-broken" })
-        } else if up.foreign_replica && up.acknowledging as usize > members {
+            Some(if status.log == BinaryLog::Filtered { "log-filtered" } else { "log-broken" })
+        } else if status.foreign_replica && status.acknowledging as usize > members {
             Some("foreign-replica")
         } else {
             self.restore_attempts.filter(|(first, _)| observed > *first + RESTORE_TIMEOUT).and(Some("settings"))
@@ -72,13 +75,13 @@ impl Node {
     pub(super) fn repair_log(
         &mut self,
         record: &Record,
-        up: &ServerStatus,
+        status: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> bool {
         let (Some(broken_at), Phase::Lead(lead)) = (record.log_broken_at, &self.phase) else { return false };
         let (restarted, highest) = (lead.log_restarted, lead.highest_sequence.max(broken_at));
-        let postponed = record.paused || up.out_of_space || up.log == BinaryLog::Filtered;
+        let postponed = record.paused || status.out_of_space || status.log == BinaryLog::Filtered;
         if postponed && self.settings.on_replica_loss == OnReplicaLoss::Degrade {
             return false;
         }
@@ -86,10 +89,10 @@ impl Node {
         if postponed || !self.server_idle() {
             return true;
         }
-        if up.log == BinaryLog::Failed {
+        if status.log == BinaryLog::Failed {
             self.fence("log-failed", true, out);
         } else if restarted {
-            // Revisions only grow, so this one is no earlier lineage's number.
+            // Revisions only grow, so this one differs from every earlier lineage number.
             let (lineage, begins) = (view.record_revision(), Position::default());
             self.update_record(Record { lineage, begins, log_broken_at: None, ..record.clone() }, out);
         } else {
@@ -100,10 +103,10 @@ impl Node {
         true
     }
 
-    /// On every member, because a replica keeps its variables when it is promoted.
+    /// Runs on every member, because a replica keeps its variables when it is promoted.
     pub(super) fn restore_settings(&mut self, now: Duration, out: &mut Vec<Action>) {
         let managed = self.record().is_some_and(|record| !record.paused) && !matches!(self.phase, Phase::Claim);
-        if !managed || !self.up().is_some_and(|up| up.settings_changed) {
+        if !managed || !self.up().is_some_and(|status| status.settings_changed) {
             self.restore_attempts = None;
         } else if self.server_idle() && self.restore_attempts.is_none_or(|(_, last)| now >= last + RESTORE_INTERVAL) {
             self.restore_attempts = Some((self.restore_attempts.map_or(now, |(first, _)| first), now));

@@ -1,4 +1,4 @@
-//! When an unresponsive server is killed. A busy server is not, and neither is one that an operator is working on.
+//! Decides when to kill an unresponsive server. It is not killed while it is busy or failover is paused.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ impl Node {
     /// Whether a synchronous replica could be promoted now.
     ///
     /// It need not have the primary's whole log: with a full disk, the position includes transactions that were never
-    /// written. It has all acknowledged ones in any case.
+    /// written. It always has the acknowledged ones.
     pub fn has_successor(&self, now: Duration) -> bool {
         let (Some(view), Some(record)) = (self.view(), self.record()) else { return false };
         !record.paused
@@ -23,12 +23,12 @@ impl Node {
             })
     }
 
-    /// Whether a stall that began at `since` has lasted for `limit` without an explanation.
+    /// Whether a stall that began at `since` has lasted for `limit` while the server was not busy.
     pub(super) fn is_hung(&self, now: Duration, since: Duration, limit: Duration) -> bool {
         !self.is_paused() && now.saturating_sub(since.max(self.busy_at)) >= limit
     }
 
-    /// Without etcd, no server could be made the primary afterwards.
+    /// Requires a recent read of etcd, because no server could be promoted without it.
     pub(super) fn primary_is_hung(&self, now: Duration, since: Duration) -> bool {
         let limit = if self.has_successor(now) { 2 * self.settings.timing.silence } else { NO_SUCCESSOR_TIMEOUT };
         self.has_recent_view(now) && self.is_hung(now, since, limit)

@@ -16,7 +16,7 @@ const REPORT_DELAY: Duration = Duration::from_millis(500);
 pub enum StopBlocker {
     /// It holds the lease, or is acquiring it.
     HoldsLease,
-    /// It is synchronous, and another replica can take its place.
+    /// It is synchronous, and another replica can replace it.
     AwaitsReplacement,
     /// It may be synchronous and has no recent report from the primary, so it may have the only copy of some
     /// acknowledged writes.
@@ -34,19 +34,22 @@ impl Node {
         }
         let Some(view) = self.view() else { return Some(StopBlocker::MayTakeOver) };
         let record = view.current_record()?;
-        let named = record.member(self.me());
-        if named.is_none() && record.wanted.as_deref() != Some(self.me()) {
+        let member = record.member(self.me());
+        if member.is_none() && record.wanted.as_deref() != Some(self.me()) {
             return None;
         }
-        if let Some(named) = named.filter(|_| !self.is_primary_alive(now, record, view)) {
+        if let Some(member) = member.filter(|_| !self.is_primary_alive(now, record, view)) {
             // A server that misses one probe is still the same instance at the next.
-            return self.up().is_none_or(|up| up.instance == named.instance).then_some(StopBlocker::MayTakeOver);
+            return self
+                .up()
+                .is_none_or(|status| status.instance == member.instance)
+                .then_some(StopBlocker::MayTakeOver);
         }
         // The primary may have added this host to the record since the last read.
         if view.leader.is_some() && !self.is_primary_alive(now, record, view) {
             return Some(StopBlocker::MayTakeOver);
         }
-        // Right after a switchover the others do not follow the new primary yet.
+        // Right after a switchover the other replicas do not follow the new primary yet.
         let follows = |report: &Report| report.source.is_some() && report.sql;
         let can_replace = |host: &String| {
             self.has_recent_report(now, host)
@@ -57,7 +60,7 @@ impl Node {
         others.any(can_replace).then_some(StopBlocker::AwaitsReplacement)
     }
 
-    /// A failed primary's lease outlives it by seconds, so it must have reported since this host's `Order::Rest`.
+    /// A lease outlives a failed primary by seconds, so the primary must have reported since `PrepareStop` arrived.
     fn is_primary_alive(&self, now: Duration, record: &Record, view: &EtcdFacts) -> bool {
         let primary = &record.primary.host;
         let reported_since = |requested_at| {

@@ -1,9 +1,9 @@
 //! The replication state machine of one host.
 //!
 //! [`Node::step`] applies an event, compares the observed state with the desired state, and returns the next actions.
-//! It remembers nothing that a probe can show, so a failed task is simply requested again, and a restarted agent resumes
-//! where the previous one stopped. Work runs in lanes (etcd, the lease, the server), with one operation at a time in
-//! each. [`Action::Kill`] and changes to the client port never wait.
+//! It remembers nothing that a probe can show, so a failed task is simply requested again, and a restarted agent
+//! resumes where the previous one stopped. etcd, the lease and the server each have at most one operation in flight.
+//! [`Action::Kill`] and changes to the client port never wait.
 //!
 //! A host moves through the phases `Follow` → `Claim` → `Lead`, and back to `Follow`. If it loses a lease under which it
 //! may have accepted writes, it passes through `Fence`. The *gate* is the firewall rule that opens the client port until
@@ -50,7 +50,7 @@ use self::renewal::Renewal;
 use self::takeover::Heartbeat;
 use crate::{Action, EtcdFacts, Event, LocalState, Record, RecordUpdate, Report, Server, ServerStatus, Settings, Task};
 
-/// How long operator orders stay valid.
+/// How long operator commands stay valid.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// An acquired lease: its epoch, and its deadline on this host unless it is renewed.
@@ -60,7 +60,8 @@ pub struct Lease {
     pub epoch: u64,
     /// On the clock of [`Node::step`].
     pub until: Duration,
-    /// Whether the server was ordered to accept writes, after which only a kill reliably stops them. Assumed if unknown.
+    /// Whether the server was instructed to accept writes, after which only a kill reliably stops them. Assumed if
+    /// unknown.
     #[serde(default = "assume_opened")]
     pub opened: bool,
     /// Failover is paused, and client access does not end at `until`.
@@ -166,11 +167,11 @@ struct LeaderState {
     since: Duration,
     renew_at: Duration,
     renewal: Renewal,
-    /// Why it does not accept writes yet.
+    /// Why this host does not accept writes yet.
     waits: &'static str,
     /// Since when commits have waited without progress, and the count of acknowledged commits at that time.
     stalled: Option<(Duration, u64)>,
-    /// That wait has been observed for [`flapping::LONG_STALL`].
+    /// The current stall has lasted for [`flapping::LONG_STALL`].
     long_stall: bool,
     /// Since when no acknowledging replica has been connected.
     no_replica_since: Option<Duration>,
@@ -197,7 +198,7 @@ struct LeaderState {
     highest_sequence: u64,
     /// Commits have not waited for the replica in the record.
     semi_sync_bypassed: bool,
-    /// [`Up::fallbacks`] at the previous inspection.
+    /// [`ServerStatus::fallbacks`] at the previous probe.
     fallbacks: Option<u64>,
     /// [`Task::RestartLog`] has succeeded, and the record does not reflect that yet.
     log_restarted: bool,
@@ -226,7 +227,7 @@ struct LagWindow {
 struct Switchover {
     to: String,
     ordered_at: Duration,
-    /// Since when the record names that host.
+    /// When the target was first seen in the record.
     recorded_at: Option<Duration>,
     /// When the client port was closed for the switchover, and when the server stopped accepting writes.
     gate_closed_at: Option<Duration>,
@@ -250,7 +251,7 @@ struct Observed<T> {
     as_of: Duration,
 }
 
-/// The operations in progress.
+/// The operations in progress, and the times before which observations are outdated.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Lanes {
     etcd_write: Option<EtcdWrite>,
@@ -294,14 +295,14 @@ struct ClientPort {
     may_hold_vip: bool,
 }
 
-/// Pending operator orders. They expire, because an operator does not expect an old order to take effect.
+/// Operator commands expire, because an operator does not expect an old command to take effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Orders {
     received_at: Duration,
     bootstrap: bool,
     force: bool,
     rebuild: bool,
-    /// When `Order::Rest` was first received.
+    /// When `PrepareStop` was first received.
     stop_requested_at: Option<Duration>,
     switchover: Option<Option<String>>,
     pause: Option<bool>,
@@ -411,11 +412,11 @@ impl Node {
         self.clone_reason
     }
 
-    /// Whether a host whose client port is open counts as the primary. A stall does not end that, or load balancers
-    /// would close the sessions of a busy server.
+    /// Whether a host whose client port is open counts as the primary. It still counts during a stall, or load
+    /// balancers would close the sessions of a busy server.
     fn is_serving(&self, lead: &LeaderState) -> bool {
         let known = self.own_record().is_some() || lead.lease.pinned || lead.failsafe.was_confirmed();
-        known && (lead.was_writable || self.up().is_some_and(|up| up.writable || lead.lease.pinned))
+        known && (lead.was_writable || self.up().is_some_and(|status| status.writable || lead.lease.pinned))
     }
 
     /// The delay until the next probe of the server. An exit of the server is noticed without a probe.
@@ -427,8 +428,8 @@ impl Node {
         })
     }
 
-    /// The delay until the next read of etcd. A replica learns from it that the lease is free, and the holder renews
-    /// the lease only after a recent read.
+    /// The delay until the next read of etcd. A replica learns from a read that the lease is free, and the holder
+    /// renews the lease only after a recent read.
     pub fn etcd_read_interval(&self) -> Duration {
         let (urgent, busy, idle) = (Duration::from_millis(50), Duration::from_millis(200), Duration::from_millis(250));
         match self.urgency() {
@@ -451,8 +452,9 @@ impl Node {
         let (urgent, busy) = match &self.phase {
             Phase::Claim | Phase::Fence { .. } => (true, false),
             Phase::Follow { .. } => {
-                let next = record.and_then(|r| r.handover.as_deref()) == Some(self.me());
-                let urgent = !self.is_paused() && (next || self.leaderless_since.is_some() || self.leader_overdue());
+                let is_switchover_target = record.and_then(|r| r.handover.as_deref()) == Some(self.me());
+                let urgent = !self.is_paused()
+                    && (is_switchover_target || self.leaderless_since.is_some() || self.leader_overdue());
                 (urgent, self.view().is_none_or(|view| self.is_position_awaited(view)))
             }
             Phase::Lead(lead) => {
@@ -504,12 +506,12 @@ impl Node {
 
     fn up(&self) -> Option<&ServerStatus> {
         match self.local() {
-            Some(LocalState { server: Server::Up(up), .. }) => Some(up),
+            Some(LocalState { server: Server::Up(status), .. }) => Some(status),
             _ => None,
         }
     }
 
-    /// Whether a host's report is new enough to count.
+    /// Whether a host's report is recent enough to rely on.
     fn has_recent_report(&self, now: Duration, host: &str) -> bool {
         self.reports_seen.get(host).is_some_and(|(_, since)| now.saturating_sub(*since) <= self.settings.timing.report)
     }
@@ -591,9 +593,9 @@ impl Node {
         self.lanes.etcd_write = Some(EtcdWrite::Release);
         out.push(Action::PersistLease(None));
         out.push(Action::Release { epoch });
-        // Hold off only if another host is eligible.
-        let others = self.record().is_some_and(|r| !r.sync.is_empty());
-        self.no_claim_before = if others { now + self.settings.timing.courtesy / 4 } else { now };
+        // Delay the next claim only if another host is eligible.
+        let has_other_candidates = self.record().is_some_and(|r| !r.sync.is_empty());
+        self.no_claim_before = if has_other_candidates { now + self.settings.timing.courtesy / 4 } else { now };
         self.phase = Phase::Follow { waits: None };
     }
 
@@ -611,9 +613,9 @@ impl Node {
         }
     }
 
-    fn send_record_update(&mut self, amendment: RecordUpdate, out: &mut Vec<Action>) {
-        self.lanes.etcd_write = Some(EtcdWrite::Amend(Box::new(amendment.clone())));
-        out.push(Action::UpdateRecord(amendment));
+    fn send_record_update(&mut self, update: RecordUpdate, out: &mut Vec<Action>) {
+        self.lanes.etcd_write = Some(EtcdWrite::Amend(Box::new(update.clone())));
+        out.push(Action::UpdateRecord(update));
     }
 }
 

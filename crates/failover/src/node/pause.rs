@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::{Lease, Node, Phase};
 use crate::{Action, EtcdFacts, Record};
 
-/// Finite, because the watchdog removes a permanent copy of the virtual IP.
+/// The duration of a pin. It is finite, because the watchdog removes a permanent copy of the virtual IP.
 const PINNED_FOR: Duration = Duration::from_secs(365 * 24 * 3600);
 
 impl Lease {
@@ -31,7 +31,7 @@ impl Node {
         matches!(&self.phase, Phase::Lead(lead) if lead.lease.pinned)
     }
 
-    /// One step towards the state that the operator has ordered, or else that of the record.
+    /// Takes one step towards the pause state that the operator has requested, or else the one in the record.
     pub(super) fn apply_pause(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         let wanted = self.orders.pause.unwrap_or(record.paused);
         // Otherwise an earlier attempt to resume could still be committed.
@@ -49,7 +49,8 @@ impl Node {
                 let lease = lead.lease;
                 self.renew_gate(out);
                 out.push(Action::PersistLease(Some(lease)));
-                // Firewall actions run in order, so the next admission proves that its deadline is in force.
+                // Firewall actions run in order, so the next completed `AdmitReplicas` proves that the unpinned
+                // deadline is in force.
                 self.admitted = None;
             }
         } else if wanted && record.paused && settled {

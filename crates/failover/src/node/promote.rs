@@ -20,7 +20,9 @@ impl Node {
     pub(super) fn lead(&mut self, now: Duration, out: &mut Vec<Action>) {
         self.request_peer_confirmations(now, out);
         // Without the record, only a server whose commits wait is known to be safe.
-        if self.view.is_some() || self.up().is_some_and(|up| up.semi_primary && up.log == BinaryLog::Complete) {
+        if self.view.is_some()
+            || self.up().is_some_and(|status| status.semi_primary && status.log == BinaryLog::Complete)
+        {
             self.renew_gate(out);
         }
         if self.has_lost_key() {
@@ -48,8 +50,8 @@ impl Node {
             Some(record) if opened && record.primary.host == self.me() => {
                 self.update_record(Record { epoch, ..record.clone() }, out);
             }
-            known => {
-                let waits = self.promote(now, since, known, &view, out);
+            current => {
+                let waits = self.promote(now, since, current, &view, out);
                 if let (Phase::Lead(lead), Some(waits)) = (&mut self.phase, waits) {
                     lead.waits = waits;
                 }
@@ -73,10 +75,10 @@ impl Node {
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
         let member = record.and_then(|r| r.member(self.me())).cloned();
-        let last = record.is_none_or(|r| r.primary.host == self.me());
-        let up = match self.local().map(|s| s.server.clone()) {
-            Some(Server::Up(up)) => up,
-            Some(Server::Stopped) if last => {
+        let is_last_primary = record.is_none_or(|r| r.primary.host == self.me());
+        let status = match self.local().map(|s| s.server.clone()) {
+            Some(Server::Up(status)) => status,
+            Some(Server::Stopped) if is_last_primary => {
                 if now >= self.retry_at {
                     self.start_task(Task::Start(Role::Primary), out);
                 }
@@ -85,7 +87,9 @@ impl Node {
                 }
                 return Some("start");
             }
-            Some(Server::Unresponsive) if last && now.saturating_sub(since) <= START_TIMEOUT => return Some("start"),
+            Some(Server::Unresponsive) if is_last_primary && now.saturating_sub(since) <= START_TIMEOUT => {
+                return Some("start");
+            }
             Some(Server::Unresponsive)
                 if self.unresponsive_since.is_none_or(|at| now.saturating_sub(at) < self.settings.timing.silence) =>
             {
@@ -97,11 +101,11 @@ impl Node {
             }
         };
         // A last primary that the operator has forced starts a new lineage, because its log may be shorter than it was.
-        let forced = member.as_ref().is_some_and(|member| member.instance == up.instance);
-        if last && !forced {
-            self.resume_as_primary(now, since, record, &up, view, out)
+        let forced = member.as_ref().is_some_and(|member| member.instance == status.instance);
+        if is_last_primary && !forced {
+            self.resume_as_primary(now, since, record, &status, view, out)
         } else {
-            self.take_over(now, since, member, &up, view, out)
+            self.take_over(now, since, member, &status, view, out)
         }
     }
 
@@ -111,11 +115,11 @@ impl Node {
         now: Duration,
         since: Duration,
         record: Option<&Record>,
-        up: &ServerStatus,
+        status: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
-        if up.source.is_some() {
+        if status.source.is_some() {
             self.stand_down(now, "follows", out);
             return None;
         }
@@ -124,13 +128,13 @@ impl Node {
             return None;
         }
         let sync = record.filter(|_| self.log_broken_at.is_none()).map(|r| r.sync.clone()).unwrap_or_default();
-        if !sync.is_empty() && !up.semi_primary {
+        if !sync.is_empty() && !status.semi_primary {
             self.start_task(Task::SemiPrimary(true), out);
             return Some("semi");
         }
         // The tail becomes visible to clients when the port opens, and then counts as acknowledged.
         let has_tail = |m: &Member| {
-            view.report(&m.host).is_some_and(|r| r.instance == m.instance && r.received.covers(&up.written))
+            view.report(&m.host).is_some_and(|r| r.instance == m.instance && r.received.covers(&status.written))
         };
         let tail_replicated = sync.is_empty() || sync.iter().any(has_tail);
         // Measured up to the last answered etcd read, as in `is_lost`.
@@ -140,7 +144,7 @@ impl Node {
             return Some("tail");
         }
         let sync = if tail_replicated { sync } else { vec![] };
-        let log = record.map_or((None, up.written.clone()), |r| (Some(r.lineage), r.begins.clone()));
+        let log = record.map_or((None, status.written.clone()), |r| (Some(r.lineage), r.begins.clone()));
         self.write_epoch_record(sync, log, view, out);
         Some("record")
     }
@@ -151,24 +155,27 @@ impl Node {
         now: Duration,
         since: Duration,
         member: Option<Member>,
-        up: &ServerStatus,
+        status: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
-        if member.is_none_or(|m| m.instance != up.instance) {
+        if member.is_none_or(|m| m.instance != status.instance) {
             self.stand_down(now, "other-instance", out);
             return None;
         }
         // From here on, the old primary cannot acknowledge writes. This fence does not depend on clocks.
-        if up.source.as_ref().is_some_and(|s| s.io) {
+        if status.source.as_ref().is_some_and(|s| s.io) {
             self.start_task(Task::StopIo, out);
             return Some("stop-receiving");
         }
         if !self.server_idle() {
             return Some("look");
         }
-        let received =
-            up.source.as_ref().map_or_else(Position::default, |s| s.received.clone()).max_per_domain(&up.written);
+        let received = status
+            .source
+            .as_ref()
+            .map_or_else(Position::default, |s| s.received.clone())
+            .max_per_domain(&status.written);
         match self.other_is_ahead(&received, view) {
             Some(false) => {}
             Some(true) => {
@@ -181,19 +188,19 @@ impl Node {
                 return None;
             }
         }
-        if let Some(source) = &up.source {
+        if let Some(source) = &status.source {
             if !source.sql || source.rows_differ {
                 self.stand_down(now, "not-applying", out);
                 return None;
             }
-            if !up.written.covers(&received) {
+            if !status.written.covers(&received) {
                 self.close_sessions(out);
                 return Some("drain");
             }
             self.start_task(Task::Detach, out);
             return Some("detach");
         }
-        self.write_epoch_record(vec![], (None, up.written.clone()), view, out);
+        self.write_epoch_record(vec![], (None, status.written.clone()), view, out);
         Some("record")
     }
 

@@ -1,4 +1,4 @@
-//! How the lease holder extends its lease.
+//! Extends the leader's lease.
 //!
 //! The lease can end in two ways: etcd expires it, or a synchronous replica deposes the holder (`takeover`). The holder
 //! tracks a deadline for each, and fences itself at the earlier one. Both deadlines precede the event that they guard
@@ -10,7 +10,7 @@ use super::takeover::CHALLENGE_WINDOW;
 use super::{LeaderState, Node, Phase};
 use crate::{Action, EtcdFacts, LeaseTerms, Timing};
 
-/// A heartbeat of this age can no longer be challenged. The addition allows for different clock rates.
+/// A heartbeat of this age can no longer be challenged. The extra two seconds allow for different clock rates.
 const UNCHALLENGEABLE_AGE: Duration = CHALLENGE_WINDOW.saturating_add(Duration::from_secs(2));
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -30,7 +30,7 @@ impl Renewal {
 }
 
 impl LeaderState {
-    /// The terms to publish. There are none while a deadline from a previous agent with a slower timing exceeds them.
+    /// The terms to publish. `None` while the deadline inherited from an agent with a slower timing exceeds them.
     pub(super) fn terms(&self, now: Duration, timing: Timing) -> Option<LeaseTerms> {
         (self.lease.until <= now + timing.fence).then(|| timing.terms(self.lease.epoch))
     }
@@ -48,17 +48,17 @@ impl LeaderState {
 }
 
 impl Node {
-    /// etcd confirmed the keep-alive that was sent at `sent`.
+    /// Handles etcd's confirmation of the keep-alive that was sent at `sent`.
     pub(super) fn on_keep_alive(&mut self, sent: Duration, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &mut self.phase else { return };
         lead.renewal.expiry_deadline = lead.renewal.expiry_deadline.max(sent + self.settings.timing.fence);
         lead.extend(out);
     }
 
-    /// The write of a report has ended. `committed`: etcd confirmed it.
+    /// Handles the end of a report's write. `committed`: etcd confirmed it.
     pub(super) fn on_heartbeat_result(&mut self, now: Duration, committed: bool, out: &mut Vec<Action>) {
         let (Some(sent), Phase::Lead(lead)) = (self.lanes.heartbeat_sent.take(), &mut self.phase) else { return };
-        // After the deadline, the write may have been committed behind a takeover.
+        // After the deadline, the write may have been committed after a takeover.
         if committed && now < lead.renewal.takeover_deadline.min(lead.lease.until) {
             lead.renewal.takeover_deadline = lead.renewal.takeover_deadline.max(sent + self.settings.timing.fence);
             lead.extend(out);

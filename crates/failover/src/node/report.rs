@@ -14,7 +14,7 @@ const AWAITED_POSITION_INTERVAL: Duration = Duration::from_millis(50);
 impl Node {
     pub(super) fn publish_report(&mut self, now: Duration, out: &mut Vec<Action>) {
         let fresh = self.view.as_ref().is_some_and(|at| at.as_of >= self.lanes.view_stale_before);
-        // etcd drops a write that it forwards to a lost leader, and the lane would stay blocked beyond the election.
+        // etcd drops a write that it forwards to a lost leader, which would block further reports beyond the election.
         if self.lanes.pending_report.is_some() || now < self.next_report_at || !fresh || !self.has_recent_view(now) {
             return;
         }
@@ -49,10 +49,10 @@ impl Node {
 
     /// The report, and the record revision on which its write is conditional, if any.
     fn report(&self, view: &EtcdFacts) -> Option<(Report, Option<u64>)> {
-        let up = match &self.local()?.server {
+        let status = match &self.local()?.server {
             // The previous report is the evidence for an agent that restarts now.
             Server::Up(_) if self.guarantee_violation().is_some() => return None,
-            Server::Up(up) => up,
+            Server::Up(status) => status,
             // A stopped server acknowledges nothing, and restarts with acknowledgements off.
             Server::Stopped => {
                 return Some((
@@ -63,50 +63,50 @@ impl Node {
             // An unresponsive server may resume in its previous state, so the previous report stays.
             Server::Unresponsive => return None,
         };
-        let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == up.instance);
-        let required = self.should_acknowledge(up, view);
-        let semi = up.semi_replica || required;
-        // A promise to acknowledge counts only as long as the primary still asks for it.
-        let guard = (semi && !declared && !up.semi_replica).then(|| view.record_revision());
+        let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == status.instance);
+        let required = self.should_acknowledge(status, view);
+        let semi = status.semi_replica || required;
+        // A promise to acknowledge counts only as long as the record still requests it.
+        let guard = (semi && !declared && !status.semi_replica).then(|| view.record_revision());
         let report = Report {
             lineage: self.lineage(),
-            stopped_for: self.stopped_for(up, view),
-            rests: self.orders.stop_requested_at.is_some() || up.log != BinaryLog::Complete,
+            stopped_for: self.stopped_for(status, view),
+            rests: self.orders.stop_requested_at.is_some() || status.log != BinaryLog::Complete,
             watermark: self.watermark(view),
-            ..Self::base_report(up, semi)
+            ..Self::base_report(status, semi)
         };
         Some((report, guard))
     }
 
-    fn base_report(up: &ServerStatus, semi: bool) -> Report {
-        let source = up.source.as_ref();
+    fn base_report(status: &ServerStatus, semi: bool) -> Report {
+        let source = status.source.as_ref();
         Report {
-            instance: up.instance.clone(),
+            instance: status.instance.clone(),
             source: source.map(|s| s.host.clone()),
             io: source.is_some_and(|s| s.io),
             sql: source.is_some_and(|s| s.sql),
             semi,
-            received: source.map(|s| s.received.clone()).unwrap_or_default().max_per_domain(&up.written),
-            applied: up.written.clone(),
+            received: source.map(|s| s.received.clone()).unwrap_or_default().max_per_domain(&status.written),
+            applied: status.written.clone(),
             rows_differ: source.is_some_and(|s| s.rows_differ),
-            out_of_space: up.out_of_space,
+            out_of_space: status.out_of_space,
             ..Report::default()
         }
     }
 
-    /// Whether the primary asks this host to acknowledge.
-    fn should_acknowledge(&self, up: &ServerStatus, view: &EtcdFacts) -> bool {
+    /// Whether the primary requires this host to acknowledge.
+    fn should_acknowledge(&self, status: &ServerStatus, view: &EtcdFacts) -> bool {
         let Some(record) = view.current_record() else { return false };
         let owner = view.leader.as_ref().filter(|l| l.epoch == record.epoch && l.host != self.me());
-        let follows = owner.is_some_and(|l| up.source.as_ref().is_some_and(|s| s.host == l.host && s.io && s.sql));
-        follows && matches!(self.phase, Phase::Follow { .. }) && self.record_requires_acks(record, up, view)
+        let follows = owner.is_some_and(|l| status.source.as_ref().is_some_and(|s| s.host == l.host && s.io && s.sql));
+        follows && matches!(self.phase, Phase::Follow { .. }) && self.record_requires_acks(record, status, view)
     }
 
-    /// The epoch that this host has stopped receiving for.
-    fn stopped_for(&self, up: &ServerStatus, view: &EtcdFacts) -> Option<u64> {
+    /// The epoch of the promotion for which this host has stopped receiving.
+    fn stopped_for(&self, status: &ServerStatus, view: &EtcdFacts) -> Option<u64> {
         let leader = view.leader.as_ref()?;
         let promoted = view.current_record().is_some_and(|r| r.epoch != leader.epoch && r.primary.host != leader.host);
-        let stopped = up.source.as_ref().is_none_or(|s| !s.io) && !matches!(self.lanes.task, Some(Task::StartIo));
+        let stopped = status.source.as_ref().is_none_or(|s| !s.io) && !matches!(self.lanes.task, Some(Task::StartIo));
         (promoted && stopped && leader.host != self.me()).then_some(leader.epoch)
     }
 
@@ -120,11 +120,11 @@ impl Node {
 }
 
 fn differs_only_in_positions(before: &Report, after: &Report) -> bool {
-    let steady = |r: &Report| Report {
+    let without_positions = |r: &Report| Report {
         received: Default::default(),
         applied: Default::default(),
         watermark: Default::default(),
         ..r.clone()
     };
-    steady(before) == steady(after)
+    without_positions(before) == without_positions(after)
 }

@@ -1,7 +1,8 @@
-//! Detects a last primary whose data went back in time, as after the restore of a disk snapshot.
+//! Detects a last primary whose data was rolled back, as after the restore of a disk snapshot.
 //!
-//! Such a data directory keeps its identity. But a primary syncs its log before sending it, so an intact primary always has
-//! everything that its replicas have received. If it served, the replicas would be rebuilt from its old data.
+//! Such a data directory keeps its identity. But a primary syncs its log before sending it, so an intact primary always
+//! has everything that its replicas have received. If a rolled-back primary served, the replicas would be rebuilt from
+//! its old data.
 
 use super::Node;
 use crate::{EtcdFacts, Position};
@@ -9,15 +10,15 @@ use crate::{EtcdFacts, Position};
 impl Node {
     /// If this host is a rolled-back primary: the best replica that has transactions which this host has lost.
     pub fn rolled_back_behind(&self) -> Option<&str> {
-        let (view, up) = (self.view()?, self.up()?);
-        let record = view.current_record().filter(|record| record.primary.host == self.me() && !up.writable)?;
+        let (view, status) = (self.view()?, self.up()?);
+        let record = view.current_record().filter(|record| record.primary.host == self.me() && !status.writable)?;
         if record.log_broken_at.or(self.log_broken_at).is_some() {
-            // Only its log went back. Its tables are the best copy.
+            // Only its log was reset. Its tables are the best copy.
             return None;
         }
         let ahead = self.settings.hosts.iter().filter(|host| *host != self.me()).filter_map(|host| {
             let report = view.report(host).filter(|report| report.lineage == Some(record.lineage))?;
-            let lost = up.written.behind(&report.watermark);
+            let lost = status.written.behind(&report.watermark);
             // Reports lag, so the synchronous replica is preferred to one that merely reported later.
             (lost > 0).then_some((record.member(host).is_some(), lost, host.as_str()))
         });
@@ -29,7 +30,7 @@ impl Node {
         let lineage = self.lineage();
         let primary =
             view.current_record().filter(|record| Some(record.lineage) == lineage).map(|record| &record.primary.host);
-        let source = self.up().and_then(|up| up.source.as_ref());
+        let source = self.up().and_then(|status| status.source.as_ref());
         match source.filter(|s| Some(&s.host) == primary && s.io && !s.diverged && !s.received.is_empty()) {
             Some(source) => source.received.clone(),
             None => {

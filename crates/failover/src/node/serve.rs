@@ -22,8 +22,8 @@ impl Node {
         }
         self.apply_pause(now, record, view, out);
         self.update_admitted_replicas(record, view, out);
-        let up = match self.local().map(|s| s.server.clone()) {
-            Some(Server::Up(up)) => up,
+        let status = match self.local().map(|s| s.server.clone()) {
+            Some(Server::Up(status)) => status,
             Some(Server::Unresponsive) => {
                 if self.primary_is_hung(now, self.unresponsive_since.unwrap_or(now)) {
                     self.fence("server-silent", true, out);
@@ -32,47 +32,47 @@ impl Node {
             }
             _ => return self.fence("server-ended", true, out),
         };
-        if up.source.is_some() {
+        if status.source.is_some() {
             return self.fence("follows", true, out);
         }
-        self.track_stalls(now, record, &up);
+        self.track_stalls(now, record, &status);
         if self.cannot_commit(now, record) {
             return self.fence("server-stuck", true, out);
         }
-        if self.repair_log(record, &up, view, out) {
+        if self.repair_log(record, &status, view, out) {
             return;
         }
         self.start_switchover(now, record);
-        if self.advance_switchover(now, record, &up, view, out) {
+        if self.advance_switchover(now, record, &status, view, out) {
             return;
         }
-        self.update_sync_replicas(now, record, &up, view, out);
-        self.accept_writes(now, record, &up, view, out);
+        self.update_sync_replicas(now, record, &status, view, out);
+        self.accept_writes(now, record, &status, view, out);
     }
 
     /// Tracks since when commits have been blocked, and why.
-    fn track_stalls(&mut self, now: Duration, record: &Record, up: &ServerStatus) {
+    fn track_stalls(&mut self, now: Duration, record: &Record, status: &ServerStatus) {
         let Phase::Lead(lead) = &mut self.phase else { return };
         let (before, observed) = (lead.stalled, self.local.as_ref().map_or(now, |at| at.as_of));
         lead.stalled = match lead.stalled {
-            _ if up.waiting == 0 => None,
-            Some((since, count)) if count == up.acknowledged => Some((since, count)),
-            _ => Some((now, up.acknowledged)),
+            _ if status.waiting == 0 => None,
+            Some((since, count)) if count == status.acknowledged => Some((since, count)),
+            _ => Some((now, status.acknowledged)),
         };
-        // A wait counts once it has ended. One that does not end removes the replica anyway.
+        // A stall is counted when it ends. One that does not end removes the replica anyway.
         if lead.stalled == before {
             lead.long_stall = before.is_some_and(|(since, _)| observed >= since + LONG_STALL);
         } else if let (true, [replica]) = (std::mem::take(&mut lead.long_stall), record.sync.as_slice()) {
             lead.stalls.add(now, &replica.host);
         }
-        let alone = up.semi_primary && up.acknowledging == 0;
-        lead.no_replica_since = if alone { lead.no_replica_since.or(Some(now)) } else { None };
+        let has_no_replica = status.semi_primary && status.acknowledging == 0;
+        lead.no_replica_since = if has_no_replica { lead.no_replica_since.or(Some(now)) } else { None };
         // A write that waits for an acknowledgement is not a failure of this server.
-        let stuck = up.canary == Some(false) && up.waiting == 0;
+        let stuck = status.canary == Some(false) && status.waiting == 0;
         lead.canary_stuck_since = if stuck { lead.canary_stuck_since.or(Some(now)) } else { None };
     }
 
-    /// The hosts that may replicate: all except those that might acknowledge without being asked to.
+    /// The hosts that may replicate: all except those that might acknowledge without the record requesting it.
     pub(super) fn allowed_replicas(&self, record: &Record, view: &EtcdFacts) -> BTreeSet<String> {
         let trusted = |host: &&String| {
             let requested =
@@ -99,15 +99,15 @@ impl Node {
         &mut self,
         now: Duration,
         record: &Record,
-        up: &ServerStatus,
+        status: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) {
-        let needs_semi = self.needs_semi(now, record, up, view);
-        if needs_semi && !up.semi_primary {
+        let needs_semi_sync = self.needs_semi(now, record, status, view);
+        if needs_semi_sync && !status.semi_primary {
             self.start_task(Task::SemiPrimary(true), out);
         }
-        if !needs_semi && up.semi_primary && self.etcd_idle() {
+        if !needs_semi_sync && status.semi_primary && self.etcd_idle() {
             // Safe to turn off: the record names no other candidate, and no update that names one can still take
             // effect.
             if self.lanes.settled_revision == Some(view.record_revision()) {
@@ -119,24 +119,24 @@ impl Node {
         let Phase::Lead(lead) = &mut self.phase else { return };
         let until = lead.lease.until;
         let protected = if record.sync.is_empty() {
-            self.settings.on_replica_loss == OnReplicaLoss::Degrade || (lead.lease.opened && up.semi_primary)
+            self.settings.on_replica_loss == OnReplicaLoss::Degrade || (lead.lease.opened && status.semi_primary)
         } else {
-            up.semi_primary
+            status.semi_primary
         };
         if !protected {
             return self.close_gate("synchronous", out);
         }
-        if !up.writable && self.client_port.open_until.is_some() && (lead.was_writable || lead.lease.pinned) {
+        if !status.writable && self.client_port.open_until.is_some() && (lead.was_writable || lead.lease.pinned) {
             if !record.paused {
                 self.start_task(Task::RestoreReadOnly(false), out);
             }
             return;
         }
-        if !up.writable {
+        if !status.writable {
             lead.waits = "writable";
             if self.lanes.task.is_none() && !lead.lease.opened {
                 lead.lease.opened = true;
-                // Persisted before the task runs, because a restarted agent must know.
+                // Persisted before the task runs, because a restarted agent must know that the server may be writable.
                 out.push(Action::PersistLease(Some(lead.lease)));
             }
             self.start_task(Task::Writable { until }, out);
@@ -159,7 +159,7 @@ impl Node {
     /// server.
     pub(super) fn renew_gate(&mut self, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &self.phase else { return };
-        let serving = lead.was_writable || self.up().is_some_and(|up| up.writable);
+        let serving = lead.was_writable || self.up().is_some_and(|status| status.writable);
         if self.client_port.open_until.is_some_and(|until| serving || lead.lease.gate_deadline() < until) {
             self.open_gate(out);
         }
@@ -175,9 +175,9 @@ impl Node {
         }
     }
 
-    /// Starts the switchover that the operator has ordered, if there is a valid target.
+    /// Starts the switchover that the operator has requested, if there is a valid target.
     fn start_switchover(&mut self, now: Duration, record: &Record) {
-        // Without a named target, wait for a synchronous replica. The order eventually expires.
+        // Without a named target, wait for a synchronous replica. The command eventually expires.
         if self.orders.switchover == Some(None) && record.sync.is_empty() {
             return;
         }
@@ -198,7 +198,7 @@ impl Node {
         &mut self,
         now: Duration,
         record: &Record,
-        up: &ServerStatus,
+        status: &ServerStatus,
         view: &EtcdFacts,
         out: &mut Vec<Action>,
     ) -> bool {
@@ -207,15 +207,16 @@ impl Node {
             return false;
         };
         let (switchover, epoch) = (switchover.clone(), lease.epoch);
-        let late = match switchover.gate_closed_at {
+        let has_timed_out = match switchover.gate_closed_at {
             Some(gate_closed_at) => now.saturating_sub(gate_closed_at) > SWITCHOVER_TIMEOUT,
             None => now.saturating_sub(switchover.ordered_at) > PREPARE_TIMEOUT,
         };
-        // Each attempt to make such a host synchronous pauses writes, and removes the working replica from the record.
+        // Each attempt to make a flapping or full host synchronous pauses writes, and removes the working replica from
+        // the record.
         let is_unfit = record.member(&switchover.to).is_none()
             && (losses.count(now, &switchover.to) >= MAX_LOSSES
                 || view.report(&switchover.to).is_some_and(|report| report.out_of_space));
-        if late || is_unfit {
+        if has_timed_out || is_unfit {
             if let Phase::Lead(lead) = &mut self.phase {
                 lead.switchover = None;
             }
@@ -232,7 +233,8 @@ impl Node {
         };
         if switchover.gate_closed_at.is_none() {
             // Wait while the target has a backlog or a large transaction to apply, because clients would wait for it.
-            let has_backlog = report.applied.behind(&up.written) > 1000 || !self.is_within_lag_limit(&report.applied);
+            let has_backlog =
+                report.applied.behind(&status.written) > 1000 || !self.is_within_lag_limit(&report.applied);
             if has_backlog || self.may_hold_peer_promises(now) || !self.server_idle() || !self.etcd_idle() {
                 return false;
             }
@@ -256,8 +258,9 @@ impl Node {
             return true;
         };
         // The probe must have started after the last write completed.
-        let settled = self.local.as_ref().is_some_and(|at| at.as_of >= quiesced_at) && !up.writable && up.waiting == 0;
-        if settled && report.received.covers(&up.written) && self.etcd_idle() && self.server_idle() {
+        let settled =
+            self.local.as_ref().is_some_and(|at| at.as_of >= quiesced_at) && !status.writable && status.waiting == 0;
+        if settled && report.received.covers(&status.written) && self.etcd_idle() && self.server_idle() {
             out.push(Action::ReleaseVip);
             self.client_port.may_hold_vip = false;
             self.release(now, epoch, out);
@@ -267,24 +270,25 @@ impl Node {
     }
 
     /// Whether commits must wait for an acknowledgement.
-    fn needs_semi(&self, now: Duration, record: &Record, up: &ServerStatus, view: &EtcdFacts) -> bool {
+    fn needs_semi(&self, now: Duration, record: &Record, status: &ServerStatus, view: &EtcdFacts) -> bool {
         if !record.sync.is_empty() || self.settings.on_replica_loss == OnReplicaLoss::Block {
             return true;
         }
         let Phase::Lead(lead) = &self.phase else { return false };
-        // Only for a candidate that has connected in synchronous mode. Its report announces that mode earlier, and it
-        // never acknowledges what it receives in between.
+        // Wait only for a candidate that has connected in synchronous mode. Its report announces that mode earlier, and
+        // it never acknowledges what it receives in between.
         let connected =
-            |host: &String| up.acknowledging > 0 && self.admitted.as_ref().is_some_and(|a| a.value.contains(host));
-        let ready =
-            |host: &String| view.report(host).is_some_and(|r| r.semi && r.io) && (up.semi_primary || connected(host));
+            |host: &String| status.acknowledging > 0 && self.admitted.as_ref().is_some_and(|a| a.value.contains(host));
+        let ready = |host: &String| {
+            view.report(host).is_some_and(|r| r.semi && r.io) && (status.semi_primary || connected(host))
+        };
         now >= lead.no_adding_before && record.wanted.as_ref().is_some_and(ready)
     }
 }
 
 impl<T> Observed<T> {
-    /// The value, if it was observed at or after `moment`.
-    pub(super) fn since(&self, moment: Duration) -> Option<&T> {
-        (self.as_of >= moment).then_some(&self.value)
+    /// The value, if it was observed at or after `time`.
+    pub(super) fn since(&self, time: Duration) -> Option<&T> {
+        (self.as_of >= time).then_some(&self.value)
     }
 }

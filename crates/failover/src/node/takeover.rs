@@ -29,7 +29,7 @@ pub(super) struct Heartbeat {
     seen: Duration,
     /// The latest time at which it can have been sent, on this host's clock.
     sent_by: Duration,
-    /// Since when this host's challenge is known to be in etcd.
+    /// When this host first saw its challenge in etcd.
     challenged: Option<Duration>,
 }
 
@@ -45,8 +45,9 @@ impl Node {
             if previous.is_some_and(|previous| previous.revision == *revision) {
                 return previous;
             }
-            // An election can hide the last heartbeat for seconds, so it is dated by its distance from the previous one.
-            // Beyond that one's window, the holder may since have extended its lease by a read for the full time.
+            // An election can hide the last heartbeat for seconds, so estimate its send time from the previous
+            // heartbeat. This is safe only within the previous challenge window: later, a read may have extended the
+            // lease in full.
             let sent_by = previous
                 .filter(|previous| now < previous.window_ends)
                 .map_or(now, |previous| now.min(previous.seen + sent.saturating_sub(previous.sent)));
@@ -56,7 +57,7 @@ impl Node {
         });
     }
 
-    /// Notes when this host's challenge has reached etcd, and forgets it when it is withdrawn.
+    /// Records when this host's challenge has reached etcd, and clears that time if the challenge is withdrawn.
     pub(super) fn observe_challenge(&mut self, now: Duration) {
         let announced = self.view().and_then(|view| view.report(self.me())?.challenges);
         let Some(heartbeat) = &mut self.heartbeat else { return };

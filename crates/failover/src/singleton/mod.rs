@@ -18,9 +18,9 @@ pub use records::{Holder, Key, Records, Runs};
 pub const LEASE_TTL: Duration = Duration::from_secs(8);
 /// How long the holder relies on the lease, from when it sent the request.
 const LEASE_VALIDITY: Duration = Duration::from_secs(6);
-/// How long a server may fail its check, or its host lack storage. Longer than writes pause after the loss of a brick.
+/// How long a server may fail its check, or its host lack storage. Exceeds the write pause after the loss of a brick.
 const UNHEALTHY_TIMEOUT: Duration = Duration::from_secs(20);
-/// After a failure, this host lets the others claim first. The delay doubles with each further failure.
+/// After a failure, this host lets the others claim first. The delay doubles with each additional failure.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(3);
 const BACKOFF_LIMIT: Duration = Duration::from_secs(60);
 /// How long a host in maintenance leaves a free lease to the others.
@@ -43,9 +43,8 @@ pub struct Term {
 /// The service's unit on this host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Server {
-    /// No process, and no start under way.
+    /// No process is running or starting.
     Stopped,
-    /// Its start is under way.
     Starting,
     /// It is stopping, or fails its check.
     Unhealthy,
@@ -64,7 +63,7 @@ pub enum ControllerStop {
 #[derive(Clone, Copy, Debug)]
 pub struct ControllerFacts<'a> {
     pub now: Duration,
-    /// `None`: etcd did not answer.
+    /// `None` if etcd did not answer.
     pub records: Option<&'a Records>,
     pub sets: &'a [ReplicaSet],
     pub server: Server,
@@ -78,10 +77,10 @@ pub struct ControllerFacts<'a> {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Order {
-    /// Put [`Key::Lease`] and [`Key::Runs`] if the lease key is absent, and then call [`Keeper::claimed`].
+    /// Put [`Key::Lease`] and [`Key::Running`] if the lease key is absent, then call [`LeaseController::on_claimed`].
     Claim,
     Start,
-    /// Put [`Key::Serves`].
+    /// Put [`Key::Serving`].
     PublishServing,
     Stop,
     Kill,
@@ -99,12 +98,12 @@ pub enum Activity {
         holder: Option<String>,
         serves: bool,
     },
-    /// It would be a standby, but no host has served for a long time.
+    /// No host has served for a long time, so this host does not count as a standby.
     Nowhere,
     NoEtcd,
-    /// It is backing off after a failure of its server.
+    /// The controller is backing off after a failure of its server.
     Rests,
-    /// It has the lease, and waits for these bricks.
+    /// The controller has the lease, and waits for these bricks to confirm the fencing.
     Fencing(Vec<String>),
     /// Its server is starting or stopping.
     Changes,
@@ -114,7 +113,7 @@ pub enum Activity {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     Fencing,
-    /// systemd ends a start that takes too long.
+    /// systemd enforces the start timeout.
     Starting,
     Serving,
     Stopping {
@@ -132,13 +131,13 @@ pub struct LeaseController {
     term: Option<(Term, Phase)>,
     /// When the server and storage were last healthy, or the lease was acquired.
     healthy_at: Duration,
-    /// When it last saw a reply from etcd, a lease holder, and a serving host.
+    /// When the controller last saw a reply from etcd, a lease holder, and a serving host.
     etcd_seen_at: Duration,
     holder_seen_at: Duration,
     server_seen_at: Duration,
     backoff_until: Duration,
     backoff: Duration,
-    /// It acquired the lease during maintenance, because no other host did.
+    /// This host acquired the lease during maintenance, because no other host did.
     last_resort: bool,
     activity: Activity,
 }
@@ -165,7 +164,7 @@ impl LeaseController {
         self.term.map(|(term, _)| term)
     }
 
-    /// Until when this host may run the server and hold its virtual IP.
+    /// The deadline until which this host may run the server and hold its virtual IP.
     pub fn may_run(&self) -> Option<Duration> {
         self.term.filter(|(_, phase)| *phase != Phase::Fencing).map(|(term, _)| term.until)
     }
@@ -197,30 +196,30 @@ impl LeaseController {
         }
         self.last_resort &= facts.maintenance;
         let is_valid = |term: &Term| {
-            let same = |records: &Records| records.holder.as_ref().is_some_and(|h| h.revision == term.revision);
-            now < term.until && records.is_none_or(same)
+            let is_same_term = |records: &Records| records.holder.as_ref().is_some_and(|h| h.revision == term.revision);
+            now < term.until && records.is_none_or(is_same_term)
         };
         self.term = self.term.filter(|(term, _)| is_valid(term));
-        let order = match self.term {
+        let action = match self.term {
             Some((term, phase)) => {
-                let (phase, order) = self.step_as_holder(phase, facts);
+                let (phase, action) = self.step_as_holder(phase, facts);
                 self.term = phase.map(|phase| (term, phase));
-                order
+                action
             }
             None => self.step_as_standby(facts),
         };
         self.activity = self.current_activity(facts);
-        order
+        action
     }
 
-    /// The next phase and order. The phase is `None` if the lease is released.
+    /// The next phase and action. The phase is `None` if the lease is released.
     fn step_as_holder(&mut self, phase: Phase, facts: ControllerFacts<'_>) -> (Option<Phase>, Option<Order>) {
         let ControllerFacts { now, server, .. } = facts;
         if facts.storage && (phase != Phase::Serving || server == Server::Healthy) {
             self.healthy_at = now;
         }
         let failed = now.saturating_sub(self.healthy_at) >= UNHEALTHY_TIMEOUT;
-        let leaves = facts.ending.is_some() || facts.isolated || (facts.maintenance && !self.last_resort);
+        let must_hand_over = facts.ending.is_some() || facts.isolated || (facts.maintenance && !self.last_resort);
         let fenced = facts.records.is_some_and(|records| records.awaited_bricks(facts.sets).is_empty());
         match (phase, server) {
             (Phase::Stopping { .. }, Server::Stopped) if facts.ending == Some(ControllerStop::Restart) => {
@@ -233,7 +232,7 @@ impl LeaseController {
             (Phase::Fencing, Server::Starting | Server::Unhealthy | Server::Healthy) => {
                 (Some(phase), Some(Order::Kill))
             }
-            _ if failed || leaves => (Some(Phase::Stopping { since: now, failed }), Some(Order::Stop)),
+            _ if failed || must_hand_over => (Some(Phase::Stopping { since: now, failed }), Some(Order::Stop)),
             (Phase::Fencing, _) if fenced && facts.storage => (Some(Phase::Starting), Some(Order::Start)),
             (Phase::Fencing, _) | (Phase::Starting, Server::Starting) => (Some(phase), None),
             (_, Server::Stopped) => self.release_lease(now, true),
@@ -257,17 +256,17 @@ impl LeaseController {
         if facts.server != Server::Stopped {
             return Some(Order::Kill);
         }
-        let named = |records: &Records| records.runs.contains_key(&self.host) || records.is_held_by(&self.host);
-        if facts.records.is_some_and(named) {
+        let has_own_keys = |records: &Records| records.runs.contains_key(&self.host) || records.is_held_by(&self.host);
+        if facts.records.is_some_and(has_own_keys) {
             return Some(Order::Release);
         }
         if facts.ending.is_some() {
             return (facts.records.is_some() || facts.now >= self.etcd_seen_at + ETCD_TIMEOUT).then_some(Order::Exit);
         }
-        let free = facts.records.is_some_and(|records| records.holder.is_none());
-        let turn = facts.now >= self.backoff_until
+        let is_lease_free = facts.records.is_some_and(|records| records.holder.is_none());
+        let may_claim = facts.now >= self.backoff_until
             && (!facts.maintenance || facts.now >= self.holder_seen_at + LAST_RESORT_DELAY);
-        (free && turn && facts.storage && !facts.isolated).then(|| {
+        (is_lease_free && may_claim && facts.storage && !facts.isolated).then(|| {
             self.last_resort = facts.maintenance;
             Order::Claim
         })

@@ -5,7 +5,6 @@ use std::net::IpAddr;
 
 use wire::singleton::{PREFIX, ReplicaSet};
 
-/// A key of a service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Key<'a> {
     /// Names the host that may run the service, and expires with its lease.
@@ -37,7 +36,7 @@ pub struct Holder {
     pub revision: u64,
 }
 
-/// The value of [`Key::Runs`], and its revision.
+/// The value of [`Key::Running`], and its revision.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Runs {
     pub unit: String,
@@ -94,10 +93,11 @@ impl Records {
     /// The unconfirmed bricks of the replica sets in which they could form a write quorum. If there are none, the
     /// holder may start.
     pub fn awaited_bricks(&self, sets: &[ReplicaSet]) -> Vec<String> {
-        let open = |set: &ReplicaSet| {
-            let lacking: Vec<_> = set.bricks.iter().filter(|brick| self.awaits_confirmation(brick)).cloned().collect();
-            if lacking.len() < set.quorum { vec![] } else { lacking }
+        let awaited_in = |set: &ReplicaSet| {
+            let unconfirmed: Vec<_> =
+                set.bricks.iter().filter(|brick| self.awaits_confirmation(brick)).cloned().collect();
+            if unconfirmed.len() < set.quorum { vec![] } else { unconfirmed }
         };
-        sets.iter().flat_map(open).collect()
+        sets.iter().flat_map(awaited_in).collect()
     }
 }

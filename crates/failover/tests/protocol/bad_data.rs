@@ -43,7 +43,7 @@ fn a_rolled_back_primary_waits_for_the_operator() {
 }
 
 #[test]
-fn a_replica_whose_rows_differ_is_not_read_promoted_or_overwritten() {
+fn a_replica_whose_rows_differ_is_never_read_promoted_or_overwritten() {
     for (hosts, successor) in [(2, None), (3, Some(2))] {
         let mut simulation = cluster(hosts);
         simulation.world.hosts[1].process.as_mut().unwrap().rows_differ = true;

@@ -1,4 +1,4 @@
-//! `durability` decides the outcome of one failure only: the synchronous replica loses power, and the primary never returns.
+//! `durability` matters in one failure only: the synchronous replica loses power, and the primary never returns.
 
 use failover::{OnReplicaLoss, OperatorCommand, Timing};
 
@@ -28,7 +28,7 @@ fn outcome(settings: &[Durability], faults: &[Fault]) -> (bool, bool) {
     let acknowledged = simulation.world.ledger.writes().to_vec();
     assert!(acknowledged.len() > simulation.world.hosts[REPLICA].disk.log.len(), "the applier must be behind");
 
-    // With these dice, a power loss drops the entire page cache.
+    // With zero entropy, a power loss drops the entire page cache.
     faults.iter().for_each(|fault| simulation.world.inject(fault, 0));
     advance(&mut simulation, 30_000);
     let primary = |world: &World| [PRIMARY, REPLICA].into_iter().find(|host| world.takes_writes(*host));
@@ -61,7 +61,7 @@ fn only_a_power_loss_of_the_replica_with_a_lost_primary_loses_writes() {
 
 /// The random schedules repair every host and force no failover, so the invariants allow no loss.
 #[test]
-fn random_faults_lose_nothing_with_either_setting() {
+fn random_faults_lose_no_writes_with_either_durability() {
     let with_each_setting = |world: World| {
         [ReplicaDisk, ReplicaMemory].map(|durability| {
             let mut world = world.clone();

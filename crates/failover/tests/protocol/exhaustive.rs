@@ -20,7 +20,6 @@ use crate::world::{Delivery, Op, Setup, Step, World, ms};
 /// Strides, disturbances and writes.
 const BOUNDS: &[(u8, u8, u8)] = &[(14, 1, 1), (4, 2, 1)];
 
-/// A stride of time.
 const STRIDE: Duration = ms(500);
 
 struct SmallWorld {
@@ -46,7 +45,7 @@ enum Next {
     Inject(Fault),
     /// An agent probes and decides, and stalls before it executes any action.
     Stop(usize),
-    /// Like `Stop`, but the agent resumes, and its etcd requests succeed without a reply.
+    /// Like `Stall`, but the agent resumes, and its etcd requests succeed without a reply.
     ReplyLost(usize),
     /// A commit is transmitted or acknowledged, or the lease expires.
     Move(Step),
@@ -54,8 +53,8 @@ enum Next {
 }
 
 /// Whether the checker schedules this step separately. All others run immediately.
-fn is_scheduled_separately(what: &Step) -> bool {
-    matches!(what, Step::Flow { .. } | Step::Acknowledge { .. } | Step::Expire)
+fn is_scheduled_separately(step: &Step) -> bool {
+    matches!(step, Step::Flow { .. } | Step::Acknowledge { .. } | Step::Expire)
 }
 
 fn asks_peers(op: &Op) -> bool {
@@ -65,10 +64,10 @@ fn asks_peers(op: &Op) -> bool {
 impl SmallWorld {
     /// Schedules the newly enqueued steps.
     fn schedule(world: &mut World) {
-        for (what, delay) in std::mem::take(&mut world.fresh) {
-            if !matches!(what, Step::Turn { .. } | Step::Client | Step::Notice { .. }) {
+        for (step, delay) in std::mem::take(&mut world.fresh) {
+            if !matches!(step, Step::Turn { .. } | Step::Client | Step::Notice { .. }) {
                 let due = world.now + delay;
-                world.schedule(what, due, 1, Delivery::Normal);
+                world.schedule(step, due, 1, Delivery::Normal);
             }
         }
     }
@@ -86,8 +85,8 @@ impl SmallWorld {
                     && (commits || !is_scheduled_separately(&op.what))
                     && !asks_peers(op)
             };
-            let Some(place) = world.ops.iter().position(ready) else { return };
-            let op = world.ops.remove(place);
+            let Some(position) = world.ops.iter().position(ready) else { return };
+            let op = world.ops.remove(position);
             // Advance the clock, so that an effect and an observation never share a timestamp.
             if matches!(op.what, Step::Serve { .. } | Step::Kill { .. } | Step::Admit { .. } | Step::Request { .. }) {
                 world.now += Duration::from_micros(1);
@@ -96,14 +95,15 @@ impl SmallWorld {
         }
     }
 
-    /// Every agent acts. Peers answer last: until its turn, each has a view so old that it would always confirm the primary.
+    /// Runs every agent once. Failsafe requests are answered last: before its turn, a peer's view of etcd is so old
+    /// that it would always confirm the primary.
     fn round(world: &mut World) {
         for host in 0..world.hosts.len() {
             Self::turn(world, host);
             Self::settle(world, true);
         }
-        if let Some(place) = world.ops.iter().position(|op| asks_peers(op) && !op.held && op.due <= world.now) {
-            let op = world.ops.remove(place);
+        if let Some(position) = world.ops.iter().position(|op| asks_peers(op) && !op.held && op.due <= world.now) {
+            let op = world.ops.remove(position);
             world.run_step(op);
             Self::settle(world, true);
         }
@@ -128,15 +128,17 @@ impl SmallWorld {
         Self::turn(world, host);
         loop {
             Self::schedule(world);
-            let sees = |op: &Op| match &op.what {
+            let is_observation = |op: &Op| match &op.what {
                 Step::Request { request, .. } => *request == Request::Read,
                 Step::Probe { .. } | Step::Deliver { .. } | Step::Execute { .. } => true,
                 _ => false,
             };
-            let Some(place) = world.ops.iter().position(|op| op.what.initiator() == Some(host) && sees(op)) else {
+            let Some(position) =
+                world.ops.iter().position(|op| op.what.initiator() == Some(host) && is_observation(op))
+            else {
                 break;
             };
-            let op = world.ops.remove(place);
+            let op = world.ops.remove(position);
             world.run_step(op);
         }
         world.hosts[host].agent.paused = true;
@@ -237,7 +239,7 @@ impl Model for SmallWorld {
                 world.now += STRIDE;
                 state.strides += 1;
                 Self::settle(world, true);
-                // A decision and its outcome, and what follows from that.
+                // Three rounds cover a decision, its outcome and the reaction to it.
                 for _ in 0..3 {
                     Self::round(world);
                 }
@@ -270,8 +272,8 @@ impl Model for SmallWorld {
                 Self::settle(world, false);
             }
             Next::Move(what) => {
-                let place = world.ops.iter().position(|op| op.what == what)?;
-                let op = world.ops.remove(place);
+                let position = world.ops.iter().position(|op| op.what == what)?;
+                let op = world.ops.remove(position);
                 world.run_step(op);
                 Self::settle(world, false);
             }
@@ -294,51 +296,51 @@ impl Model for SmallWorld {
 }
 
 /// Returns the number of unique states, and the path to a violation if there is one.
-fn explore(small: SmallWorld) -> (usize, Option<String>) {
-    let checker = small.checker().threads(1).spawn_bfs().join();
-    let broken = checker.discovery("the invariants hold").map(|path| {
+fn explore(model: SmallWorld) -> (usize, Option<String>) {
+    let checker = model.checker().threads(1).spawn_bfs().join();
+    let counterexample = checker.discovery("the invariants hold").map(|path| {
         let last = path.last_state().violation.clone().unwrap_or_default();
         let steps: Vec<String> = path.into_actions().iter().map(|a| format!("{a:?}")).collect();
         format!("{}\n{last}", steps.join("\n"))
     });
-    (checker.unique_state_count(), broken)
+    (checker.unique_state_count(), counterexample)
 }
 
-fn small(broken: Option<Mutation>, strides: u8, disturbances: u8, writes: u8) -> SmallWorld {
-    let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken };
+fn small(mutation: Option<Mutation>, strides: u8, disturbances: u8, writes: u8) -> SmallWorld {
+    let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: mutation };
     SmallWorld { start: bootstrapped(setup), strides, disturbances, writes }
 }
 
 /// Shows that the bounds are large enough to include takeovers.
 #[test]
-fn the_small_world_catches_an_ignored_challenge() {
+fn model_checking_catches_an_ignored_challenge() {
     let (strides, disturbances, _) = BOUNDS[0];
-    let (_, broken) = explore(small(Some(Mutation::IgnoresChallenge), strides, disturbances, 0));
-    assert!(broken.as_ref().is_some_and(|path| path.contains("was taken over")), "{broken:?}");
+    let (_, counterexample) = explore(small(Some(Mutation::IgnoresChallenge), strides, disturbances, 0));
+    assert!(counterexample.as_ref().is_some_and(|path| path.contains("was taken over")), "{counterexample:?}");
 }
 
 /// Starts from a primary that has served without etcd for longer than its lease. etcd may return at any moment.
 #[test]
-fn every_path_after_an_etcd_outage_has_one_writer() {
-    for broken in [None, Some(Mutation::BreaksPromise)] {
-        let mut small = small(broken, 7, 1, 1);
-        let mut world = SmallWorld::begin(small.start);
+fn model_checking_finds_no_split_brain_after_an_etcd_outage() {
+    for mutation in [None, Some(Mutation::BreaksPromise)] {
+        let mut model = small(mutation, 7, 1, 1);
+        let mut world = SmallWorld::begin(model.start);
         world.inject(&Fault::EtcdDown, 0);
         for _ in 0..30 {
             world.now += ms(100);
             SmallWorld::round(&mut world);
         }
         assert!(world.takes_writes(0) && world.now > world.store.expires);
-        small.start = world;
-        let (states, violation) = explore(small);
-        println!("{broken:?}: {states} states");
-        assert_eq!(violation.is_some(), broken.is_some(), "{}", violation.unwrap_or_default());
+        model.start = world;
+        let (states, violation) = explore(model);
+        println!("{mutation:?}: {states} states");
+        assert_eq!(violation.is_some(), mutation.is_some(), "{}", violation.unwrap_or_default());
     }
 }
 
-/// FAILOVER_BOUND=STRIDES,DISTURBANCES,WRITES for another bound.
+/// Set `FAILOVER_BOUND=STRIDES,DISTURBANCES,WRITES` to override the bounds.
 #[test]
-fn no_path_of_the_small_world_loses_a_write() {
+fn model_checking_finds_no_lost_write() {
     let bound = std::env::var("FAILOVER_BOUND").unwrap_or_default();
     let bound: Vec<u8> = bound.split(',').filter_map(|n| n.parse().ok()).collect();
     let bounds = if let [strides, disturbances, writes] = *bound {
@@ -348,9 +350,9 @@ fn no_path_of_the_small_world_loses_a_write() {
     };
     for (strides, disturbances, writes) in bounds {
         let begun = std::time::Instant::now();
-        let (states, broken) = explore(small(None, strides, disturbances, writes));
+        let (states, counterexample) = explore(small(None, strides, disturbances, writes));
         let took = begun.elapsed();
         println!("{strides} strides, {disturbances} disturbances, {writes} writes: {states} states in {took:?}");
-        assert!(broken.is_none(), "{}", broken.unwrap_or_default());
+        assert!(counterexample.is_none(), "{}", counterexample.unwrap_or_default());
     }
 }

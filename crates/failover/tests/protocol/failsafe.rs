@@ -27,7 +27,7 @@ fn an_etcd_outage_interrupts_no_write() {
 }
 
 #[test]
-fn agents_may_restart_during_the_outage() {
+fn agent_restarts_during_an_etcd_outage_interrupt_no_write() {
     for mut cluster in clusters(DEFAULT) {
         cluster.stage(&[EtcdDown], 10_000);
         for host in 0..3 {
@@ -46,7 +46,7 @@ fn one_missing_member_ends_failsafe_mode() {
 }
 
 #[test]
-fn a_primary_that_alone_has_lost_etcd_is_replaced() {
+fn a_primary_is_replaced_if_only_it_has_lost_etcd() {
     for mut cluster in clusters(DEFAULT) {
         cluster.stage(&[], 5000);
         cluster.stage(&[Cut(0, ETCD)], 7000);
@@ -55,16 +55,16 @@ fn a_primary_that_alone_has_lost_etcd_is_replaced() {
 }
 
 #[test]
-fn every_broken_failsafe_rule_is_caught() {
-    let returns = [isolate(0), vec![EtcdUpWithoutElection]].concat();
-    assert_caught(Mutation::BreaksPromise, "I1", &[(&[EtcdDown], 10_000), (&returns, 10_000)]);
-    let restarts = [returns, vec![CrashAgent { host: 1, server: false }]].concat();
+fn every_failsafe_mutant_is_caught() {
+    let etcd_returns = [isolate(0), vec![EtcdUpWithoutElection]].concat();
+    assert_caught(Mutation::BreaksPromise, "I1", &[(&[EtcdDown], 10_000), (&etcd_returns, 10_000)]);
+    let restarts = [etcd_returns, vec![CrashAgent { host: 1, server: false }]].concat();
     assert_caught(Mutation::ForgetsPromise, "I1", &[(&[EtcdDown], 10_000), (&restarts, 10_000)]);
     assert_caught(Mutation::CountsMissingPeers, "I1", &[(&[Cut(0, ETCD), Cut(2, ETCD), Cut(0, 1)], 15_000)]);
 }
 
 #[test]
-fn random_faults_during_an_etcd_outage_lose_nothing_and_heal() {
+fn random_faults_during_an_etcd_outage_recover_without_data_loss() {
     let worlds: Vec<_> = setups(None).into_iter().map(bootstrapped).collect();
     for (seed, world) in seeds().step_by(4).zip(worlds.iter().cycle()) {
         let faults = random_plan(world.setup, &mut StdRng::seed_from_u64(seed));

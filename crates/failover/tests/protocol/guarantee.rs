@@ -1,4 +1,4 @@
-//! A failed or reset binary log, and changed settings.
+//! Acknowledged writes survive a failed or reset binary log and changed server settings.
 
 use failover::{OnReplicaLoss, OperatorCommand};
 use rand::SeedableRng;
@@ -12,7 +12,7 @@ use crate::world::fault::Fault::*;
 use crate::world::{Setup, name};
 
 #[test]
-fn a_broken_log_starts_a_new_lineage_and_keeps_the_primarys_data() {
+fn a_broken_binlog_starts_a_new_lineage_and_keeps_the_primarys_data() {
     for fault in [FailLog(0), ResetLog(0)] {
         for mut cluster in setups(None).into_iter().flat_map(clusters) {
             let lineage = cluster.world.record().lineage;
@@ -25,7 +25,7 @@ fn a_broken_log_starts_a_new_lineage_and_keeps_the_primarys_data() {
 }
 
 #[test]
-fn without_space_for_a_new_log_the_primary_is_the_only_candidate() {
+fn a_broken_binlog_on_a_full_disk_prevents_failover() {
     for (policy, writer) in [(OnReplicaLoss::Degrade, Some(0)), (OnReplicaLoss::Block, None)] {
         for mut cluster in clusters(Setup { policy, ..DEFAULT }) {
             cluster.stage(&[OutOfSpace(0, true), FailLog(0)], 20_000);
@@ -40,7 +40,7 @@ fn without_space_for_a_new_log_the_primary_is_the_only_candidate() {
 }
 
 #[test]
-fn a_reset_is_noticed_by_an_agent_that_was_not_running() {
+fn a_binlog_reset_while_the_agent_is_down_is_detected() {
     for mut cluster in clusters(DEFAULT) {
         let lineage = cluster.world.record().lineage;
         cluster.stage(&[CrashAgent { host: 0, server: false }, ResetLog(0)], 5000);
@@ -50,7 +50,7 @@ fn a_reset_is_noticed_by_an_agent_that_was_not_running() {
 }
 
 #[test]
-fn an_isolated_primary_blocks_clients_long_before_its_lease_ends() {
+fn an_isolated_primary_blocks_clients_if_commits_bypass_the_replica() {
     for fault in [DisableSemiSync(0), FailLog(0)] {
         for mut cluster in clusters(DEFAULT) {
             cluster.stage(&[isolate(0), vec![fault.clone()]].concat(), 700);
@@ -60,7 +60,7 @@ fn an_isolated_primary_blocks_clients_long_before_its_lease_ends() {
 }
 
 #[test]
-fn a_fallback_between_two_inspections_blocks_clients() {
+fn a_semi_sync_fallback_between_two_probes_blocks_clients() {
     for broken in [None, Some(Mutation::IgnoresPastFallback)] {
         for mut cluster in clusters(Setup { broken, ..DEFAULT }) {
             cluster.stage(&isolate(0), 100);
@@ -84,7 +84,7 @@ fn read_only_is_restored_without_a_kill() {
 }
 
 #[test]
-fn every_broken_rule_of_the_guarantee_is_caught() {
+fn every_durability_guarantee_mutant_is_caught() {
     assert_caught(Mutation::IgnoresFailedLog, "I2", &[(&[FailLog(0)], 10_000)]);
     assert_caught(Mutation::IgnoresFallback, "I2", &[(&[DisableSemiSync(0)], 10_000)]);
     assert_caught(Mutation::IgnoresForeignReplica, "I2", &[(&[ForeignReplica(0, true)], 10_000)]);
@@ -92,18 +92,22 @@ fn every_broken_rule_of_the_guarantee_is_caught() {
     assert_caught(Mutation::IgnoresChangedSettings, "I2", &timeout);
     // The offline replica's position occurs in the new log, so it would skip everything before that.
     let reset = (&[PowerOff(2), ResetLog(0)][..], 30_000);
-    let returns = (&[PowerOn(2), PowerOff(1)][..], 20_000);
-    assert_caught(Mutation::IgnoresResetLog, "I2", &[reset, returns]);
-    // After further promotions, the record no longer shows that the replica's lineage was cut short.
-    let [away, back] =
+    let replica_returns = (&[PowerOn(2), PowerOff(1)][..], 20_000);
+    assert_caught(Mutation::IgnoresResetLog, "I2", &[reset, replica_returns]);
+    // After more promotions, the record no longer shows that the replica's lineage was truncated.
+    let [switch_away, switch_back] =
         [(0, 1), (1, 0)].map(|(from, to)| [Order(from, OperatorCommand::Switchover { to: Some(name(to)) })]);
-    let fails = (&[OutOfSpace(0, true), FailLog(0)][..], 3000);
+    let log_fails = (&[OutOfSpace(0, true), FailLog(0)][..], 3000);
     let repaired = (&[PowerOff(2), OutOfSpace(0, false)][..], 20_000);
-    assert_caught(Mutation::ReusesPositions, "I2", &[fails, repaired, (&away, 10_000), (&back, 10_000), returns]);
+    assert_caught(
+        Mutation::ReusesPositions,
+        "I2",
+        &[log_fails, repaired, (&switch_away, 10_000), (&switch_back, 10_000), replica_returns],
+    );
 }
 
 #[test]
-fn random_faults_during_the_repair_lose_nothing_and_heal() {
+fn random_faults_during_binlog_repair_recover_without_data_loss() {
     let worlds: Vec<_> = setups(None).into_iter().map(bootstrapped).collect();
     let faults = [FailLog(0), ResetLog(0), DisableSemiSync(0)];
     for ((seed, world), fault) in seeds().step_by(4).zip(worlds.iter().cycle()).zip(faults.iter().cycle()) {

@@ -57,7 +57,7 @@ fn a_replica_that_keeps_stalling_loses_the_synchronous_role() {
 }
 
 #[test]
-fn the_only_replica_stays_out_while_it_keeps_failing() {
+fn a_flapping_replica_is_temporarily_not_made_synchronous() {
     for mut cluster in clusters(Setup { hosts: 2, ..DEFAULT }) {
         for _ in 0..3 {
             cluster.settle();
@@ -71,7 +71,7 @@ fn the_only_replica_stays_out_while_it_keeps_failing() {
 }
 
 #[test]
-fn a_replica_is_not_blamed_for_its_silence_during_an_etcd_alarm() {
+fn a_replica_stays_synchronous_despite_missing_reports_in_an_etcd_alarm() {
     for mut cluster in clusters(DEFAULT) {
         let sync = cluster.world.record().sync.clone();
         cluster.stage(&[0, 1, 2].map(RefuseWrites), 20_000);
@@ -121,7 +121,7 @@ fn a_dropped_replica_can_become_synchronous_again() {
 }
 
 #[test]
-fn a_switchover_to_a_replica_without_space_leaves_the_synchronous_one_alone() {
+fn a_switchover_to_a_replica_with_a_full_disk_changes_nothing() {
     for mut cluster in clusters(DEFAULT) {
         cluster.stage(&[OutOfSpace(2, true)], 3000);
         let before = cluster.world.record().clone();

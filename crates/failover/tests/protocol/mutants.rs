@@ -32,17 +32,17 @@ pub enum Mutation {
     DegradesFirst,
     /// Every host can replicate, even one that might acknowledge unexpectedly.
     AdmitsAll,
-    /// A host acknowledges without being asked to, and says that it does not.
+    /// A host acknowledges without being requested to, and reports that it does not.
     AcknowledgesUnannounced,
     /// The client port stays open after the lease's deadline.
     GateOutlivesLease,
-    /// One of two synchronous hosts does not ask what the other one received.
+    /// One of two synchronous replicas ignores the other's received position.
     IgnoresOther,
     /// Any host acquires the lease.
     AnyHostLeads,
     /// The unacknowledged tail is committed although a newer epoch exists.
     StartsAsPrimary,
-    /// A host becomes synchronous before it has everything.
+    /// A host becomes synchronous before it has all earlier writes.
     AddsEarly,
     /// Waiting commits are released before the synchronous replica has received them.
     ConfirmsEarly,
@@ -62,17 +62,17 @@ pub enum Mutation {
     DeposesUnconditionally,
     /// A replica challenges a heartbeat of any age.
     ChallengesLate,
-    /// A replica deposes a primary that does not know of challenges.
+    /// A replica deposes a primary whose release does not support challenges.
     DeposesLegacyPrimary,
     /// A replica dates a heartbeat as early as the previous one.
     BackdatesHeartbeats,
     /// A replica applies a faster timing than the one that the primary has published.
     IgnoresPublishedTerms,
-    /// A replica confirms the primary, and acquires the lease all the same.
+    /// A replica confirms the primary, but still acquires the lease.
     BreaksPromise,
     /// A restarted agent does not know that it has confirmed the primary.
     ForgetsPromise,
-    /// A primary without etcd is content with the confirmations of some members.
+    /// A primary without etcd continues although some members have not confirmed it.
     CountsMissingPeers,
     IgnoresFailedLog,
     /// A primary does not notice that its log went backwards.
@@ -93,29 +93,29 @@ pub enum Mutation {
 }
 
 /// Alters an event before the state machine receives it.
-pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, event: &mut Event) {
+pub fn mutate_event(mutation: Mutation, now: Duration, me: &str, node: &Node, event: &mut Event) {
     let promoting = node.view().is_some_and(|v| {
         let epoch = v.leader.as_ref().filter(|l| l.host == me).map(|l| l.epoch);
         epoch.is_some_and(|epoch| v.current_record().is_some_and(|r| r.epoch != epoch))
     });
-    match (broken, event) {
+    match (mutation, event) {
         (Mutation::KeepsReceiving, Event::ServerFacts { local, .. }) if promoting => {
-            if let Server::Up(up) = &mut local.server
-                && let Some(source) = &mut up.source
+            if let Server::Up(status) = &mut local.server
+                && let Some(source) = &mut status.source
             {
                 source.io = false;
             }
         }
         (Mutation::DoesNotDrain, Event::ServerFacts { local, .. }) if promoting => {
-            if let Server::Up(up) = &mut local.server
-                && let Some(source) = &mut up.source
+            if let Server::Up(status) = &mut local.server
+                && let Some(source) = &mut status.source
             {
-                source.received = up.written.clone();
+                source.received = status.written.clone();
             }
         }
         (Mutation::AcknowledgesUnannounced, Event::ServerFacts { local, .. }) => {
-            if let Server::Up(up) = &mut local.server {
-                up.semi_replica = false;
+            if let Server::Up(status) = &mut local.server {
+                status.semi_replica = false;
             }
         }
         (Mutation::IgnoresOther, Event::EtcdFacts { view, .. }) => {
@@ -128,11 +128,11 @@ pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, even
         (Mutation::AnyHostLeads, Event::EtcdFacts { view, .. }) => {
             let owned = view.current_record().zip(view.leader.as_ref()).is_some_and(|(r, l)| r.epoch == l.epoch);
             if let (Some((record, _)), Some(local)) = (&mut view.record, node.local())
-                && let Server::Up(up) = &local.server
+                && let Server::Up(status) = &local.server
                 && record.primary.host != me
                 && !owned
             {
-                record.sync = vec![Member { host: me.to_owned(), instance: up.instance.clone() }];
+                record.sync = vec![Member { host: me.to_owned(), instance: status.instance.clone() }];
             }
         }
         (Mutation::ConfirmsEarly, Event::EtcdFacts { view, .. }) => {
@@ -167,31 +167,35 @@ pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, even
             view.record.iter_mut().for_each(|(record, _)| record.paused &= record.primary.host == me);
         }
         (Mutation::IgnoresBusy, Event::ServerFacts { local, .. }) => local.busy = false,
-        (_, Event::ServerFacts { local: LocalState { server: Server::Up(up), .. }, .. }) => {
-            misreads_server(broken, node, up)
+        (_, Event::ServerFacts { local: LocalState { server: Server::Up(status), .. }, .. }) => {
+            misreads_server(mutation, node, status)
         }
-        (_, Event::EtcdFacts { view, as_of }) => misreads_takeover(broken, me, view, as_of),
+        (_, Event::EtcdFacts { view, as_of }) => misreads_takeover(mutation, me, view, as_of),
         _ => {}
     }
 }
 
-fn misreads_server(broken: Mutation, node: &Node, up: &mut ServerStatus) {
+fn misreads_server(mutation: Mutation, node: &Node, status: &mut ServerStatus) {
     let Some(LocalState { server: Server::Up(before), .. }) = node.local() else { return };
-    match broken {
-        Mutation::IgnoresFailedLog => up.log = BinaryLog::Complete,
-        Mutation::IgnoresResetLog if up.writable => up.written = before.written.clone().max_per_domain(&up.written),
-        Mutation::IgnoresChangedSettings => up.settings_changed = false,
-        Mutation::IgnoresFallback => (up.semi_primary, up.fallbacks) = (up.semi_primary || before.semi_primary, 0),
-        Mutation::IgnoresPastFallback => up.fallbacks = 0,
-        Mutation::IgnoresForeignReplica => up.foreign_replica = false,
+    match mutation {
+        Mutation::IgnoresFailedLog => status.log = BinaryLog::Complete,
+        Mutation::IgnoresResetLog if status.writable => {
+            status.written = before.written.clone().max_per_domain(&status.written)
+        }
+        Mutation::IgnoresChangedSettings => status.settings_changed = false,
+        Mutation::IgnoresFallback => {
+            (status.semi_primary, status.fallbacks) = (status.semi_primary || before.semi_primary, 0)
+        }
+        Mutation::IgnoresPastFallback => status.fallbacks = 0,
+        Mutation::IgnoresForeignReplica => status.foreign_replica = false,
         _ => {}
     }
 }
 
-fn misreads_takeover(broken: Mutation, me: &str, view: &mut EtcdFacts, as_of: &mut Duration) {
+fn misreads_takeover(mutation: Mutation, me: &str, view: &mut EtcdFacts, as_of: &mut Duration) {
     let Some(leader) = view.leader.clone() else { return };
     let heartbeat = view.report_revision(&leader.host);
-    match (broken, leader.host == me) {
+    match (mutation, leader.host == me) {
         (Mutation::IgnoresChallenge, true) => {
             view.reports.values_mut().for_each(|(report, _)| report.challenges = None)
         }
@@ -218,49 +222,49 @@ fn misreads_takeover(broken: Mutation, me: &str, view: &mut EtcdFacts, as_of: &m
 }
 
 /// Alters the actions that the state machine returns.
-pub fn mutate_actions(broken: Mutation, node: &Node, actions: &mut Vec<Action>) {
-    let later = Duration::from_secs(3600);
-    let mut sooner = None;
+pub fn mutate_actions(mutation: Mutation, node: &Node, actions: &mut Vec<Action>) {
+    let extension = Duration::from_secs(3600);
+    let mut prepended = None;
     let is_first_primary =
         node.view().and_then(EtcdFacts::current_record).is_some_and(|record| record.primary.host == name(0));
     for action in actions.iter_mut() {
-        match (broken, action) {
+        match (mutation, action) {
             (Mutation::GateOutlivesLease, Action::OpenGate { until } | Action::RunTask(Task::Writable { until })) => {
-                *until += later
+                *until += extension
             }
             (Mutation::ReusesPositions, Action::RunTask(Task::RestartLog { after })) => *after -= 1_000_000,
             (Mutation::StaysPinned, action @ Action::OpenGate { .. }) if is_first_primary && !node.is_pinned() => {
                 *action = Action::ReleaseVip
             }
             (Mutation::StartsAsPrimary, Action::RunTask(Task::Start(role))) => *role = Role::Primary,
-            (Mutation::DegradesFirst, Action::UpdateRecord(amendment)) => {
-                let named = node.view().and_then(|v| v.current_record()).is_some_and(|r| !r.sync.is_empty());
-                if named && amendment.record.sync.is_empty() && amendment.epoch.is_some() {
-                    sooner = Some(Action::RunTask(Task::SemiPrimary(false)));
+            (Mutation::DegradesFirst, Action::UpdateRecord(update)) => {
+                let has_sync_replica = node.view().and_then(|v| v.current_record()).is_some_and(|r| !r.sync.is_empty());
+                if has_sync_replica && update.record.sync.is_empty() && update.epoch.is_some() {
+                    prepended = Some(Action::RunTask(Task::SemiPrimary(false)));
                 }
             }
             (Mutation::AcknowledgesUnannounced, Action::RunTask(task @ Task::StartIo)) => {
                 *task = Task::SemiReplica(true)
             }
             (Mutation::AcknowledgesUnannounced, Action::RunTask(Task::Follow(_))) => {
-                sooner = Some(Action::RunTask(Task::SemiReplica(true)));
+                prepended = Some(Action::RunTask(Task::SemiReplica(true)));
             }
             (Mutation::AcknowledgesUnannounced, Action::PublishReport { report, .. }) => report.semi = false,
             (Mutation::DeposesUnannounced, Action::PublishReport { report, .. }) => report.challenges = None,
             (Mutation::DeposesUnconditionally, Action::Depose { unchanged, .. }) => unchanged.clear(),
             (Mutation::DeposesEarly, Action::PublishReport { report, .. }) if report.challenges.is_some() => {
                 let leader = node.view().and_then(|view| view.leader.as_ref());
-                sooner = leader.map(|leader| Action::Depose { epoch: leader.epoch, unchanged: [].into() });
+                prepended = leader.map(|leader| Action::Depose { epoch: leader.epoch, unchanged: [].into() });
             }
             _ => {}
         }
     }
-    if let Some(action) = sooner {
+    if let Some(action) = prepended {
         actions.insert(0, action);
     }
 }
 
-/// Each broken rule: the check that must fail, the number of hosts, and seeds whose faults show it.
+/// Each mutant, the invariant that it must violate, the number of hosts, and seeds that reproduce the violation.
 const CASES: &[(Mutation, &str, usize, &[u64])] = &[
     (Mutation::DoesNotDrain, "I2", 2, &[64, 91, 170]),
     (Mutation::SameAfterRestart, "I2", 2, &[54, 72, 79]),
@@ -275,33 +279,33 @@ const CASES: &[(Mutation, &str, usize, &[u64])] = &[
     (Mutation::ConfirmsEarly, "I2", 2, &[1, 6, 9]),
 ];
 
-/// The first `enough` seeds with which the mutant violates `rule`.
+/// The first `limit` seeds with which the mutant violates `rule`.
 fn failing_seeds(
-    broken: Mutation,
+    mutation: Mutation,
     rule: &str,
     hosts: usize,
     seeds: impl Iterator<Item = u64>,
-    enough: usize,
+    limit: usize,
 ) -> Vec<u64> {
-    let setup = Setup { hosts, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: Some(broken) };
+    let setup = Setup { hosts, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: Some(mutation) };
     let world = bootstrapped(setup);
-    let shows = |seed: &u64| {
+    let violates_rule = |seed: &u64| {
         let plan = random_plan(setup, &mut StdRng::seed_from_u64(*seed));
         run(&world, *seed, &plan, false).is_err_and(|f| f.violation.rule == rule)
     };
-    seeds.filter(shows).take(enough).collect()
+    seeds.filter(violates_rule).take(limit).collect()
 }
 
 #[test]
-fn every_broken_rule_is_caught() {
+fn every_mutant_violates_its_invariant() {
     let missed: Vec<_> = CASES
         .iter()
-        .filter(|(broken, rule, hosts, seeds)| {
-            failing_seeds(*broken, rule, *hosts, seeds.iter().copied(), 1).is_empty()
+        .filter(|(mutation, rule, hosts, seeds)| {
+            failing_seeds(*mutation, rule, *hosts, seeds.iter().copied(), 1).is_empty()
         })
-        .map(|(broken, ..)| broken)
+        .map(|(mutation, ..)| mutation)
         .collect();
-    assert!(missed.is_empty(), "no seed shows {missed:?}; look for others with hunt_for_broken_rules");
+    assert!(missed.is_empty(), "no seed shows {missed:?}; look for others with find_mutant_seeds");
 }
 
 /// Random faults rarely show this: the old primary must acknowledge a write during the few milliseconds of a promotion.
@@ -318,7 +322,7 @@ fn a_promoted_host_that_keeps_receiving_loses_a_write() {
 /// Committing the tail loses no write, but requires a clone that truncating it avoids.
 #[test]
 fn committing_the_unacknowledged_tail_requires_a_clone() {
-    let copies = |broken| {
+    let clones = |broken| {
         let world = bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
         // The last writes reach no replica, and the primary fails before it considers the replica lost.
         let plan = vec![
@@ -329,7 +333,7 @@ fn committing_the_unacknowledged_tail_requires_a_clone() {
         ];
         run(&world, 0, &plan, false).map(|run| run.world.hosts[0].rebuilds).ok()
     };
-    assert_eq!((copies(None), copies(Some(Mutation::StartsAsPrimary))), (Some(0), Some(1)));
+    assert_eq!((clones(None), clones(Some(Mutation::StartsAsPrimary))), (Some(0), Some(1)));
 }
 
 /// No write is lost, but no host can succeed an isolated primary that has removed its replica from the record.
@@ -343,13 +347,13 @@ fn a_primary_that_acts_on_a_stale_view_prevents_failover() {
     assert!(missed(Some(Mutation::TrustsStaleView)) > 0);
 }
 
-/// Looks for seeds for the table above, after the schedules have changed.
+/// Finds new seeds for `CASES` after the schedules have changed.
 #[test]
 #[ignore = "a tool"]
-fn hunt_for_broken_rules() {
-    for (broken, rule, hosts, seeds) in CASES {
-        if failing_seeds(*broken, rule, *hosts, seeds.iter().copied(), 1).is_empty() {
-            println!("{broken:?}: {:?}", failing_seeds(*broken, rule, *hosts, 0..20_000, 1));
+fn find_mutant_seeds() {
+    for (mutation, rule, hosts, seeds) in CASES {
+        if failing_seeds(*mutation, rule, *hosts, seeds.iter().copied(), 1).is_empty() {
+            println!("{mutation:?}: {:?}", failing_seeds(*mutation, rule, *hosts, 0..20_000, 1));
         }
     }
 }

@@ -14,7 +14,7 @@ const PAUSE: Fault = Order(0, OperatorCommand::Pause(true));
 const RESUME: Fault = Order(0, OperatorCommand::Pause(false));
 
 #[test]
-fn all_agents_may_stop_during_a_pause() {
+fn writes_continue_if_all_agents_stop_during_a_pause() {
     for mut cluster in clusters(DEFAULT) {
         assert!(cluster.stage(&[PAUSE], 2000));
         assert!(cluster.stage(&[0, 1, 2].map(StopAgent), 60_000));
@@ -27,7 +27,7 @@ fn all_agents_may_stop_during_a_pause() {
 }
 
 #[test]
-fn servers_are_left_alone_until_the_pause_ends() {
+fn servers_are_not_killed_or_restarted_during_a_pause() {
     for mut cluster in clusters(DEFAULT) {
         cluster.stage(&[PAUSE], 2000);
         cluster.stage(&[KillServer(1), SetTimeout(0)], 10_000);
@@ -55,21 +55,22 @@ fn a_forced_failover_ends_the_pause() {
 }
 
 #[test]
-fn every_broken_pause_rule_is_caught() {
+fn every_pause_mutant_is_caught() {
     assert_caught(Mutation::IgnoresPause, "I1", &[(&[PAUSE], 2000), (&[StopAgent(0)], 15_000)]);
     assert_caught(Mutation::StaysPinned, "I1", &[(&[PAUSE], 2000), (&[RESUME], 2000), (&[StopAgent(0)], 15_000)]);
 }
 
 #[test]
-fn random_faults_around_pauses_lose_nothing_and_heal() {
+fn random_faults_around_pauses_recover_without_data_loss() {
     let worlds: Vec<_> = setups(None).into_iter().map(bootstrapped).collect();
     for (seed, world) in seeds().step_by(4).zip(worlds.iter().cycle()) {
-        let order_all = |paused| (0..world.hosts.len()).map(move |host| Order(host, OperatorCommand::Pause(paused)));
+        let pause_commands =
+            |paused| (0..world.hosts.len()).map(move |host| Order(host, OperatorCommand::Pause(paused)));
         let mut rng = StdRng::seed_from_u64(seed);
         let mut plan = random_plan(world.setup, &mut rng);
         for (when, _) in plan.clone() {
             let when = when.saturating_sub(ms(rng.random_range(0..200)));
-            plan.extend(order_all(rng.random()).map(|order| (when, order)));
+            plan.extend(pause_commands(rng.random()).map(|command| (when, command)));
         }
         plan.iter_mut().for_each(|(when, _)| *when += world.now);
         plan.sort_by_key(|(when, _)| *when);
@@ -80,7 +81,7 @@ fn random_faults_around_pauses_lose_nothing_and_heal() {
         assert_eq!(failure.as_ref().map(format_failure), None, "seed {seed}");
         cluster.lossy = false;
         cluster.world.repair();
-        cluster.stage(&order_all(false).collect::<Vec<_>>(), 30_000);
+        cluster.stage(&pause_commands(false).collect::<Vec<_>>(), 30_000);
         cluster.settle();
         assert!(!cluster.world.record().paused, "seed {seed}");
     }

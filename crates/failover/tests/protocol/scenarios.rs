@@ -11,32 +11,32 @@ use crate::simulation::{Failure, Plan, Run, Simulation, bootstrapped, explain_fa
 use crate::world::fault::Fault::{self, *};
 use crate::world::{Setup, World, ms, name};
 
-/// Initial faults, further faults after a varying delay, and the limit on clones.
+/// Initial faults, more faults after a varying delay, and the limit on clones.
 struct Scenario {
     name: &'static str,
     first: Vec<(u64, Fault)>,
     then: Vec<(u64, Fault)>,
-    /// The times after which `then` begins: from, to, step, in milliseconds.
+    /// The delays before `then` begins: from and to in milliseconds, and their number.
     sweep: (u64, u64, usize),
-    /// How often data may be replaced by a copy in one run.
+    /// The maximum number of clones in one run.
     rebuilds: u32,
 }
 
-fn cut(one: usize, others: &[usize]) -> Vec<(u64, Fault)> {
-    others.iter().flat_map(|other| [(0, Cut(one, *other)), (0, Cut(*other, one))]).collect()
+fn cut(host: usize, others: &[usize]) -> Vec<(u64, Fault)> {
+    others.iter().flat_map(|other| [(0, Cut(host, *other)), (0, Cut(*other, host))]).collect()
 }
 
-fn join(one: usize, others: &[usize]) -> Vec<(u64, Fault)> {
-    others.iter().flat_map(|other| [(0, Join(one, *other)), (0, Join(*other, one))]).collect()
+fn join(host: usize, others: &[usize]) -> Vec<(u64, Fault)> {
+    others.iter().flat_map(|other| [(0, Join(host, *other)), (0, Join(*other, host))]).collect()
 }
 
 fn switchover(from: usize) -> (u64, Fault) {
     (0, Order(from, OperatorCommand::Switchover { to: None }))
 }
 
-/// In all of them the primary is 0 and the synchronous host 1.
+/// In all scenarios, host 0 is the primary and host 1 is the synchronous replica.
 fn scenarios(hosts: usize) -> Vec<Scenario> {
-    let everybody: Vec<usize> = (1..=hosts).collect();
+    let other_ends: Vec<usize> = (1..=hosts).collect();
     let once = (0, 1, 1);
     let scenario = |name, first, then, sweep, rebuilds| Scenario { name, first, then, sweep, rebuilds };
     let mut all = vec![
@@ -73,7 +73,7 @@ fn scenarios(hosts: usize) -> Vec<Scenario> {
             (10, 4000, 20),
             1,
         ),
-        scenario("the primary is cut off", cut(0, &everybody), join(0, &everybody), (100, 12_000, 40), 1),
+        scenario("the primary is cut off", cut(0, &other_ends), join(0, &other_ends), (100, 12_000, 40), 1),
         scenario("the primary is cut off from etcd", cut(0, &[hosts]), join(0, &[hosts]), (100, 12_000, 30), 1),
         scenario(
             "the primary's replicas do not hear it",
@@ -240,7 +240,7 @@ fn scenarios(hosts: usize) -> Vec<Scenario> {
     }
     for scenario in &mut all {
         if hosts == 3 && scenario.rebuilds > 0 {
-            // An asynchronous host may have received what the synchronous one had not.
+            // The asynchronous replica may be ahead of the synchronous one.
             scenario.rebuilds += 1;
         }
     }
@@ -273,13 +273,13 @@ fn worlds() -> Vec<World> {
 #[test]
 fn every_scenario_recovers_with_every_timing() {
     // `FAILOVER_SEEDS` selects every timing instead of one in three.
-    let thinned = if std::env::var_os("FAILOVER_SEEDS").is_some() { 1 } else { 3 };
+    let stride = if std::env::var_os("FAILOVER_SEEDS").is_some() { 1 } else { 3 };
     let mut failed = Vec::new();
     for world in worlds() {
         for scenario in scenarios(world.setup.hosts) {
-            for (moment, after) in moments(scenario.sweep).enumerate().filter(|(moment, _)| moment % thinned == 0) {
+            for (index, after) in moments(scenario.sweep).enumerate().filter(|(index, _)| index % stride == 0) {
                 // With a seed divisible by three, only the scenario's faults lose requests.
-                let seed = moment as u64 * 3;
+                let seed = index as u64 * 3;
                 let plan = plan(&scenario, after);
                 let name = format!("{} ({} hosts, after {after:?})", scenario.name, world.setup.hosts);
                 match run(&world, seed, &plan, false) {
@@ -304,7 +304,7 @@ fn every_scenario_recovers_with_every_timing() {
 
 /// A forced failover promotes a host that may lack acknowledged writes. No other writes are lost.
 #[test]
-fn an_operator_can_force_a_host() {
+fn a_forced_failover_promotes_a_stale_replica() {
     let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: None };
     let world = bootstrapped(setup);
     // The primary degrades without its replica, continues, and fails.
@@ -351,12 +351,12 @@ fn the_database_recovers_after_etcd_loses_the_record() {
 fn a_replica_in_maintenance_loses_the_synchronous_role() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
-    let relieved = |world: &World| {
+    let is_replaced = |world: &World| {
         let (record, _) = world.store.record.as_ref().unwrap();
         record.sync.len() == 1 && record.sync[0].host == name(2)
     };
-    let ended = simulation.run(ms(10_000), &vec![(ms(500), Rest(1))], relieved);
-    assert!(ended.is_ok() && relieved(&simulation.world), "{:?}", simulation.world.store.record);
+    let ended = simulation.run(ms(10_000), &vec![(ms(500), Rest(1))], is_replaced);
+    assert!(ended.is_ok() && is_replaced(&simulation.world), "{:?}", simulation.world.store.record);
 }
 
 #[test]
@@ -378,7 +378,7 @@ fn needed(world: &World, host: usize) -> Option<StopBlocker> {
 }
 
 #[test]
-fn the_primary_may_die_as_soon_as_a_replica_may_be_restarted() {
+fn failover_works_as_soon_as_a_replica_is_cleared_for_restart() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     for seed in 0..30 {
         let mut simulation = Simulation::new(bootstrapped(setup), seed, false);
@@ -400,7 +400,7 @@ fn the_primary_may_die_as_soon_as_a_replica_may_be_restarted() {
 #[test]
 fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
-    let ever_free = |faults: Vec<Fault>| {
+    let may_restart = |faults: Vec<Fault>| {
         let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
         faults
             .iter()
@@ -411,9 +411,9 @@ fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
         assert!(simulation.run(now + ms(15_000), &vec![], |world| needed(world, 1).is_none()).is_ok());
         needed(&simulation.world, 1).is_none()
     };
-    assert!(ever_free(vec![]));
-    assert!(!ever_free(vec![PowerOff(0)]));
-    assert!(!ever_free(vec![EtcdDown, PowerOff(0)]));
+    assert!(may_restart(vec![]));
+    assert!(!may_restart(vec![PowerOff(0)]));
+    assert!(!may_restart(vec![EtcdDown, PowerOff(0)]));
 }
 
 /// A rolling restart requests a switchover before the last restarted replica is synchronous again.
@@ -443,24 +443,24 @@ fn a_frozen_replica_is_tried_as_synchronous_at_most_once() {
                 cut(other, &[0, frozen, 3]).into_iter().map(|(when, fault)| (ms(when + 100), fault)).collect();
             plan.push((ms(120), Freeze(frozen)));
             let mut simulation = Simulation::new(bootstrapped(setup), seed, false);
-            let (mut in_vain, mut before) = (0, None);
+            let (mut failed_attempts, mut before) = (0, None);
             let ended = simulation.run(ms(60_000), &plan, |world| {
                 let Some((record, _)) = &world.store.record else { return false };
                 let given_up = before != record.wanted && before.as_ref() == Some(&name(frozen));
-                let still = world.hosts[frozen].process.as_ref().is_some_and(|p| p.frozen);
-                in_vain += u32::from(given_up && still);
+                let is_frozen = world.hosts[frozen].process.as_ref().is_some_and(|p| p.frozen);
+                failed_attempts += u32::from(given_up && is_frozen);
                 before.clone_from(&record.wanted);
                 false
             });
             assert!(ended.is_ok(), "nothing is lost");
-            assert!(in_vain <= 1, "it was asked in vain {in_vain} times (seed {seed}, {frozen} frozen)");
+            assert!(failed_attempts <= 1, "{failed_attempts} failed attempts (seed {seed}, {frozen} frozen)");
         }
     }
 }
 
 /// A replica never acknowledges what it received asynchronously, so writes would otherwise pause whenever one returns.
 #[test]
-fn commits_wait_for_a_host_only_when_it_has_connected_to_acknowledge() {
+fn commits_wait_only_after_a_replica_connects_in_semi_sync_mode() {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let plan: Plan = [(100, cut(1, &[0])), (6_000, join(1, &[0]))]
         .into_iter()
@@ -468,16 +468,16 @@ fn commits_wait_for_a_host_only_when_it_has_connected_to_acknowledge() {
         .collect();
     for seed in 0..20 {
         let mut simulation = Simulation::new(bootstrapped(setup), seed, false);
-        let (mut waited, mut begun) = (true, vec![]);
+        let (mut waited, mut connected_at_start) = (true, vec![]);
         let ended = simulation.run(ms(30_000), &plan, |world| {
             let waits = world.hosts[0].process.as_ref().is_some_and(|p| p.semi_primary);
             if !std::mem::replace(&mut waited, waits) && waits {
-                begun.push(world.streams.iter().any(|s| s.from == 0 && s.source_end && s.semi));
+                connected_at_start.push(world.streams.iter().any(|s| s.from == 0 && s.source_end && s.semi));
             }
             false
         });
         assert!(ended.is_ok(), "nothing is lost");
-        assert_eq!(begun, [true], "seed {seed}");
+        assert_eq!(connected_at_start, [true], "seed {seed}");
     }
 }
 
@@ -508,13 +508,13 @@ fn persistent_faults(hosts: usize) -> Vec<Vec<Fault>> {
 pub fn check_writes_resume(world: &World, faults: &[Fault], seed: u64) -> Result<(), String> {
     let Setup { timing, .. } = world.setup;
     let mut simulation = Simulation::new(world.clone(), seed, false);
-    let strikes = simulation.world.now + ms(2000 + 70 * seed);
-    let plan: Plan = faults.iter().map(|fault| (strikes, fault.clone())).collect();
-    let soon = strikes + timing.fence + timing.ttl + ms(1500);
-    let broken = |failure: Failure| failure.violation.what;
-    simulation.run(soon, &plan, |_| false).map_err(broken)?;
+    let fault_at = simulation.world.now + ms(2000 + 70 * seed);
+    let plan: Plan = faults.iter().map(|fault| (fault_at, fault.clone())).collect();
+    let deadline = fault_at + timing.fence + timing.ttl + ms(1500);
+    let describe = |failure: Failure| failure.violation.what;
+    simulation.run(deadline, &plan, |_| false).map_err(describe)?;
     let acked = simulation.world.ledger.acked();
-    simulation.run(soon + ms(1500), &Plan::new(), |_| false).map_err(broken)?;
+    simulation.run(deadline + ms(1500), &Plan::new(), |_| false).map_err(describe)?;
     if simulation.world.ledger.acked() > acked {
         Ok(())
     } else {
@@ -527,14 +527,14 @@ pub fn check_writes_resume(world: &World, faults: &[Fault], seed: u64) -> Result
 #[test]
 fn writes_resume_despite_any_single_persistent_fault() {
     let mut failed = Vec::new();
-    // Where writes wait for a replica, a third host takes the place of a lost one.
-    let blocks = [Timing::SAFE, Timing::FAST]
+    // With `block`, a third host is needed to replace a lost replica.
+    let blocking_worlds = [Timing::SAFE, Timing::FAST]
         .map(|timing| bootstrapped(Setup { hosts: 3, timing, policy: OnReplicaLoss::Block, broken: None }));
-    for world in worlds().into_iter().chain(blocks) {
+    for world in worlds().into_iter().chain(blocking_worlds) {
         for faults in persistent_faults(world.setup.hosts) {
             for seed in 0..12 {
-                if let Err(what) = check_writes_resume(&world, &faults, seed) {
-                    failed.push(format!("{:?}, {faults:?}, seed {seed}: {what}", world.setup.policy));
+                if let Err(error) = check_writes_resume(&world, &faults, seed) {
+                    failed.push(format!("{:?}, {faults:?}, seed {seed}: {error}", world.setup.policy));
                 }
             }
         }
@@ -551,18 +551,18 @@ fn a_promotion_resumes_after_an_agent_restart() {
         for step in 0..60 {
             let mut simulation = Simulation::new(world.clone(), step, false);
             let start = simulation.world.now;
-            // The lease ends at some moment of this second.
+            // The lease expires within this second.
             let crash = start + ms(1000) + timing.ttl - timing.renew + ms(20 * step);
-            let stands = ms(if step % 2 == 0 { 0 } else { 4000 });
+            let stall = ms(if step % 2 == 0 { 0 } else { 4000 });
             let plan = vec![
                 (start + ms(900), Lock(1)),
                 (start + ms(1000), PowerOff(0)),
                 (crash, Pause(1)),
-                (crash + stands, CrashAgent { host: 1, server: false }),
-                (crash + stands, Resume(1)),
+                (crash + stall, CrashAgent { host: 1, server: false }),
+                (crash + stall, Resume(1)),
             ];
             let serves = |world: &World| world.takes_writes(1) || (hosts == 3 && world.takes_writes(2));
-            let ended = simulation.run(crash + stands + timing.ttl + ms(12_000), &plan, serves);
+            let ended = simulation.run(crash + stall + timing.ttl + ms(12_000), &plan, serves);
             if ended.is_err() || !serves(&simulation.world) {
                 failed.push(format!("{hosts} hosts, {step}: {:?}", simulation.world.store.leader));
             }
@@ -579,17 +579,17 @@ fn readers_stay_connected_to_a_briefly_unresponsive_replica() {
     let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
     let start = simulation.world.now;
     let plan = vec![(start + ms(2000), Freeze(1)), (start + ms(2000), Freeze(2)), (start + ms(2500), Thaw(1))];
-    let (mut shut, mut silent) = (false, None);
+    let (mut was_closed, mut closed_after) = (false, None);
     let ended = simulation.run(start + ms(8000), &plan, |world| {
         let now = world.now - start;
         let open = |host: usize| world.hosts[host].open_until.is_some_and(|until| world.now < until);
-        shut |= now > ms(1000) && !open(1);
+        was_closed |= now > ms(1000) && !open(1);
         if now > ms(2000) && !open(2) {
-            silent = silent.or(Some(now - ms(2000)));
+            closed_after = closed_after.or(Some(now - ms(2000)));
         }
         now > ms(7000)
     });
     assert!(ended.is_ok(), "nothing is lost");
-    assert!(!shut, "the one that answered again");
-    assert!(silent.is_some_and(|after| after <= Timing::SAFE.fence), "the other after {silent:?}");
+    assert!(!was_closed, "the one that answered again");
+    assert!(closed_after.is_some_and(|after| after <= Timing::SAFE.fence), "the other after {closed_after:?}");
 }

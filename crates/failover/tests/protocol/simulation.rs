@@ -42,7 +42,7 @@ pub struct Run {
 pub struct Simulation {
     pub world: World,
     rng: StdRng,
-    /// Whether requests are lost now.
+    /// Whether requests can be lost or delayed.
     pub lossy: bool,
     pub events: usize,
     trace: Option<VecDeque<String>>,
@@ -56,18 +56,18 @@ impl Simulation {
 
     /// Schedules all newly enqueued steps.
     fn schedule(&mut self) {
-        for (what, delay) in std::mem::take(&mut self.world.fresh) {
-            let due = self.world.now + delay + self.delay(&what);
-            let delivery = self.delivery(&what);
+        for (step, delay) in std::mem::take(&mut self.world.fresh) {
+            let due = self.world.now + delay + self.delay(&step);
+            let delivery = self.delivery(&step);
             let entropy = self.rng.random();
-            self.world.schedule(what, due, entropy, delivery);
+            self.world.schedule(step, due, entropy, delivery);
         }
     }
 
-    fn delay(&mut self, what: &Step) -> Duration {
+    fn delay(&mut self, step: &Step) -> Duration {
         let slow = self.rng.random_ratio(1, 40);
         let mut between = |from: u64, to: u64| Duration::from_micros(self.rng.random_range(from * 1000..to * 1000));
-        match what {
+        match step {
             Step::Turn { .. } => between(0, 3),
             Step::Execute { .. } | Step::Deliver { .. } => between(0, if slow { 30 } else { 2 }),
             Step::Request { answered: false, .. } => between(100, 6000),
@@ -91,11 +91,11 @@ impl Simulation {
         }
     }
 
-    fn delivery(&mut self, what: &Step) -> Delivery {
+    fn delivery(&mut self, step: &Step) -> Delivery {
         if !self.lossy {
             return Delivery::Normal;
         }
-        match what {
+        match step {
             Step::Request { .. } => match self.rng.random_range(0..60) {
                 0 => Delivery::Lost,
                 1 => Delivery::ReplyLost,
@@ -107,13 +107,13 @@ impl Simulation {
         }
     }
 
-    /// Runs until this moment, faults included, or until `done`.
+    /// Injects the planned faults and runs until the time `until`, or until `done` returns true.
     pub fn run(&mut self, until: Duration, plan: &Plan, mut done: impl FnMut(&World) -> bool) -> Result<(), Failure> {
         let mut faults = plan.iter().peekable();
         loop {
             self.schedule();
             let next = self.world.ops.iter().enumerate().filter(|(_, op)| !op.held).min_by_key(|(_, op)| op.due);
-            let Some((place, due)) = next.map(|(place, op)| (place, op.due)) else { return Ok(()) };
+            let Some((position, due)) = next.map(|(position, op)| (position, op.due)) else { return Ok(()) };
             if let Some((when, fault)) = faults.next_if(|(when, _)| *when <= due.min(until)) {
                 self.world.now = self.world.now.max(*when);
                 self.note(|_| format!("fault: {fault:?}"));
@@ -123,7 +123,7 @@ impl Simulation {
                 self.world.now = self.world.now.max(until);
                 return Ok(());
             } else {
-                let op = self.world.ops.swap_remove(place);
+                let op = self.world.ops.swap_remove(position);
                 self.world.now = self.world.now.max(op.due);
                 self.note(|world| trace_line(world, &op.what, op.delivery));
                 self.world.run_step(op);
@@ -156,13 +156,13 @@ impl Simulation {
 }
 
 /// One line of a trace; empty for routine steps.
-fn trace_line(world: &World, what: &Step, delivery: Delivery) -> String {
+fn trace_line(world: &World, step: &Step, delivery: Delivery) -> String {
     let delivery = if delivery == Delivery::Normal { String::new() } else { format!(" ({delivery:?})") };
-    let end = |host: usize| {
+    let log_end = |host: usize| {
         let h = &world.hosts[host];
         format!("log {}", h.disk.log.last().map_or_else(String::new, |w| format!("{}@{}", w.sequence, name(w.server))))
     };
-    match what {
+    match step {
         Step::Turn { .. } | Step::AskPeers { .. } | Step::Client | Step::Notice { .. } => String::new(),
         Step::Probe { .. } | Step::Flow { .. } | Step::Acknowledge { .. } | Step::Apply { .. } => String::new(),
         Step::Request { request: Request::Read | Request::Renew { .. }, .. } => String::new(),
@@ -214,14 +214,14 @@ fn trace_line(world: &World, what: &Step, delivery: Delivery) -> String {
             if actions.is_empty() {
                 String::new()
             } else {
-                format!("{} ({state:?}, {}) does {}", name(*host), end(*host), actions.join(", "))
+                format!("{} ({state:?}, {}) does {}", name(*host), log_end(*host), actions.join(", "))
             }
         }
-        Step::Serve { host, task, .. } => format!("{}'s server{delivery}, {}: {task:?}", name(*host), end(*host)),
+        Step::Serve { host, task, .. } => format!("{}'s server{delivery}, {}: {task:?}", name(*host), log_end(*host)),
         Step::Kill { host, .. } => format!("{}'s server is ended", name(*host)),
         Step::Admit { host, hosts, .. } => format!("{} admits {hosts:?}", name(*host)),
-        Step::Started { host, .. } => format!("{}'s server is up, {}", name(*host), end(*host)),
-        Step::Connect { host } => format!("{} connects, {}", name(*host), end(*host)),
+        Step::Started { host, .. } => format!("{}'s server is up, {}", name(*host), log_end(*host)),
+        Step::Connect { host } => format!("{} connects, {}", name(*host), log_end(*host)),
         Step::RestartAgent { host, .. } => format!("{}'s agent starts", name(*host)),
     }
 }
@@ -270,7 +270,7 @@ pub fn run(start: &World, seed: u64, plan: &Plan, traced: bool) -> Result<Run, B
     simulation.run(repaired + ms(300), &vec![], |_| false).map_err(Box::new)?;
     simulation.run(repaired + RECOVERY, &vec![], |world| world.settled().is_ok()).map_err(Box::new)?;
     let recovery = simulation.world.now.saturating_sub(repaired);
-    // A write is acknowledged again, and then, without further ones, all logs are equal.
+    // A new write must be acknowledged. Then clients stop, and all logs must become equal.
     let acked = simulation.world.ledger.acked();
     let end = simulation.world.now + ms(5000);
     simulation.run(end, &vec![], |world| world.ledger.acked() > acked).map_err(Box::new)?;
@@ -298,13 +298,13 @@ pub fn random_plan(setup: Setup, rng: &mut StdRng) -> Plan {
         let other = (host + rng.random_range(1..setup.hosts)) % setup.hosts;
         let short = ms(rng.random_range(50..2000));
         let long = ms(rng.random_range(1000..9000));
-        let lasting = if rng.random_bool(0.5) { short } else { long };
+        let duration = if rng.random_bool(0.5) { short } else { long };
         let mut during = |fault, undo| {
-            if matches!(fault, Fault::PowerOff(_)) && lasting.as_millis().is_multiple_of(3) {
+            if matches!(fault, Fault::PowerOff(_)) && duration.as_millis().is_multiple_of(3) {
                 plan.push((when, Fault::Alter(host)));
             }
             plan.push((when, fault));
-            plan.push((when + lasting, undo));
+            plan.push((when + duration, undo));
         };
         match rng.random_range(0..24) {
             0 | 1 => plan.push((when, Fault::KillServer(host))),
@@ -327,8 +327,8 @@ pub fn random_plan(setup: Setup, rng: &mut StdRng) -> Plan {
             }
             12 => {
                 let etcd = setup.hosts;
-                let ways = [(host, etcd), (etcd, host)];
-                for (from, to) in ways.into_iter().filter(|_| rng.random_bool(0.7)) {
+                let links = [(host, etcd), (etcd, host)];
+                for (from, to) in links.into_iter().filter(|_| rng.random_bool(0.7)) {
                     during(Fault::Cut(from, to), Fault::Join(from, to));
                 }
             }
@@ -337,7 +337,7 @@ pub fn random_plan(setup: Setup, rng: &mut StdRng) -> Plan {
             15 => plan.push((when, Fault::LoseLease)),
             16 | 17 => {
                 let to = rng.random_bool(0.5).then(|| name(other));
-                // Only the lease holder acts on the order.
+                // Only the lease holder acts on the command.
                 for at in 0..setup.hosts {
                     plan.push((when, Fault::Order(at, OperatorCommand::Switchover { to: to.clone() })));
                 }
@@ -360,12 +360,12 @@ pub fn random_plan(setup: Setup, rng: &mut StdRng) -> Plan {
 }
 
 /// The setups that seeds run in.
-pub fn setups(broken: Option<Mutation>) -> Vec<Setup> {
+pub fn setups(mutation: Option<Mutation>) -> Vec<Setup> {
     let mut all = Vec::new();
     for hosts in [2, 3] {
         for timing in [Timing::SAFE, Timing::FAST] {
             for policy in [OnReplicaLoss::Degrade, OnReplicaLoss::Block] {
-                all.push(Setup { hosts, timing, policy, broken });
+                all.push(Setup { hosts, timing, policy, broken: mutation });
             }
         }
     }
@@ -375,7 +375,6 @@ pub fn setups(broken: Option<Mutation>) -> Vec<Setup> {
 /// The world and the fault plan for a seed.
 pub fn seeded(worlds: &[World], seed: u64) -> (&World, Plan) {
     let mut rng = StdRng::seed_from_u64(seed ^ 0x5EED);
-    // Three hosts and degrading are the usual.
     let world = worlds.choose(&mut rng).unwrap_or(&worlds[0]);
     let plan = random_plan(world.setup, &mut rng);
     (world, plan)
@@ -386,13 +385,13 @@ pub fn explain_failure(start: &World, seed: u64, plan: &Plan) -> Option<String> 
     let failure = run(start, seed, plan, false).err()?;
     let mut plan = plan.clone();
     // Drop each fault that is not needed to violate the same invariant.
-    let mut place = 0;
-    while place < plan.len() {
+    let mut position = 0;
+    while position < plan.len() {
         let mut fewer = plan.clone();
-        fewer.remove(place);
+        fewer.remove(position);
         match run(start, seed, &fewer, false) {
             Err(f) if f.violation.rule == failure.violation.rule => plan = fewer,
-            _ => place += 1,
+            _ => position += 1,
         }
     }
     let failure = run(start, seed, &plan, true).err()?;
@@ -414,7 +413,7 @@ pub fn seeds() -> std::ops::Range<u64> {
 
 /// `FAILOVER_SEEDS` sets the number of seeds, and `FAILOVER_SEED` the first one.
 #[test]
-fn random_faults_lose_nothing_and_heal() {
+fn random_faults_recover_without_data_loss() {
     let worlds: Vec<World> = setups(None).into_iter().map(bootstrapped).collect();
     let seeds = seeds();
     let (mut events, mut slowest, mut failed, mut acked) = (0, Duration::ZERO, Vec::new(), 0);

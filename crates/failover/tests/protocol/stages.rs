@@ -1,4 +1,4 @@
-//! Scenarios that inject faults in stages and inspect the world in between. Host 0 is the primary, and host 1 is synchronous.
+//! Helpers that inject faults in stages. Host 0 is the primary, and host 1 is the synchronous replica.
 
 use failover::{OnReplicaLoss, Record, Timing};
 
@@ -30,7 +30,7 @@ pub fn assert_caught(broken: Mutation, invariant: &str, stages: &[(&[Fault], u64
     let violations = |broken| {
         let first = |mut simulation: Simulation| {
             simulation.world.setup.broken = broken;
-            stages.iter().find_map(|(faults, lasts)| simulation.try_stage(faults, *lasts).err())
+            stages.iter().find_map(|(faults, duration_ms)| simulation.try_stage(faults, *duration_ms).err())
         };
         clusters(DEFAULT).filter_map(first).collect::<Vec<_>>()
     };
@@ -41,23 +41,23 @@ pub fn assert_caught(broken: Mutation, invariant: &str, stages: &[(&[Fault], u64
 }
 
 impl Simulation {
-    /// Injects the faults and runs for this many milliseconds. Returns whether host 0 accepted writes throughout.
+    /// Injects the faults and runs the simulation. Returns whether host 0 accepted writes throughout.
     #[track_caller]
-    pub fn stage(&mut self, faults: &[Fault], lasts: u64) -> bool {
-        self.try_stage(faults, lasts).unwrap_or_else(|(_, trace)| panic!("{trace}"))
+    pub fn stage(&mut self, faults: &[Fault], duration_ms: u64) -> bool {
+        self.try_stage(faults, duration_ms).unwrap_or_else(|(_, trace)| panic!("{trace}"))
     }
 
-    fn try_stage(&mut self, faults: &[Fault], lasts: u64) -> Result<bool, (&'static str, String)> {
+    fn try_stage(&mut self, faults: &[Fault], duration_ms: u64) -> Result<bool, (&'static str, String)> {
         let (now, mut served) = (self.world.now, true);
         let plan = faults.iter().map(|fault| (now, fault.clone())).collect();
-        let ended = self.run(now + ms(lasts), &plan, |world| {
+        let ended = self.run(now + ms(duration_ms), &plan, |world| {
             served &= world.takes_writes(0);
             false
         });
         ended.map(|()| served && self.world.takes_writes(0)).map_err(|it| (it.violation.rule, format_failure(&it)))
     }
 
-    /// Waits until all copies are equal and protected, and returns the primary.
+    /// Runs until the cluster is healthy, and returns the primary.
     #[track_caller]
     pub fn settle(&mut self) -> usize {
         let failure = self.run(self.world.now + ms(90_000), &vec![], |world| world.settled().is_ok()).err();

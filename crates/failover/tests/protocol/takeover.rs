@@ -91,7 +91,7 @@ fn the_etcd_election_overlaps_the_wait_for_the_lease() {
 }
 
 #[test]
-fn a_mixed_cluster_fails_over_when_etcd_expires_the_lease() {
+fn a_mixed_version_cluster_fails_over_when_etcd_expires_the_lease() {
     for legacy in [0, 1] {
         for outcome in outcomes(&cluster(Timing::SAFE, None, &[legacy]), &primary_and_etcd_leader_lost(1500)) {
             assert!(!outcome.deposed, "legacy agent on host {legacy}");
@@ -108,7 +108,7 @@ fn after_a_long_etcd_outage_only_expiry_ends_the_lease() {
 }
 
 #[test]
-fn a_healthy_primary_keeps_serving() {
+fn a_healthy_primary_keeps_serving_through_etcd_elections_and_alarms() {
     let lost_challenger = vec![(0, RefuseWrites(0)), (1800, PowerOff(1)), (1800, AcceptWrites(0))];
     let cases = [
         ("an election", Timing::SAFE, election(1800)),
@@ -128,7 +128,7 @@ fn a_healthy_primary_keeps_serving() {
     }
 }
 
-/// Its keep-alives still succeed, even after the takeover.
+/// The primary's keep-alives still succeed, even after the takeover.
 #[test]
 fn a_primary_that_cannot_answer_a_challenge_fences_itself() {
     for timing in [Timing::SAFE, Timing::FAST] {
@@ -140,7 +140,7 @@ fn a_primary_that_cannot_answer_a_challenge_fences_itself() {
 
 /// A change of `timing` restarts the agents one at a time, and the primary's agent keeps its lease.
 #[test]
-fn hosts_with_different_timings_keep_the_margin() {
+fn hosts_with_different_timings_keep_the_fencing_margin() {
     for (from, to) in [(Timing::SAFE, Timing::FAST), (Timing::FAST, Timing::SAFE)] {
         for (host, seed) in (0..2).flat_map(|host| (0..SEEDS).map(move |seed| (host, seed))) {
             let mut simulation = Simulation::new(cluster(from, None, &[]), seed, false);
@@ -158,9 +158,9 @@ fn hosts_with_different_timings_keep_the_margin() {
     }
 }
 
-/// An agent that was paused may receive the confirmation of a heartbeat that was committed behind a takeover.
+/// An agent that was paused may receive the confirmation of a heartbeat that was committed after a takeover.
 #[test]
-fn a_heartbeat_that_is_confirmed_after_the_deadline_extends_nothing() {
+fn a_heartbeat_confirmed_after_the_deadline_does_not_extend_the_lease() {
     let world = cluster(Timing::SAFE, None, &[]);
     let mut node = world.hosts[0].agent.node.clone();
     let mut now = world.now;
@@ -213,25 +213,25 @@ fn wait_after_hidden_heartbeat(hidden: Duration) -> Option<Duration> {
 }
 
 #[test]
-fn a_heartbeat_is_dated_by_its_predecessor_only_within_the_challenge_window() {
+fn takeover_waits_the_full_ttl_for_a_heartbeat_after_the_challenge_window() {
     let waits = [2000, 8000].map(|hidden| wait_after_hidden_heartbeat(ms(hidden)).unwrap());
     assert!((ms(3500)..ms(4000)).contains(&waits[0]) && waits[1] >= Timing::SAFE.ttl, "{waits:?}");
 }
 
 #[test]
-fn every_broken_takeover_rule_is_caught() {
-    let mute = vec![(0, RefuseWrites(0))];
+fn every_takeover_mutant_is_caught() {
+    let primary_cannot_write = vec![(0, RefuseWrites(0))];
     // The replica's writes return first, so it challenges a primary that has relied on reads.
     let late_challenge = |at| vec![(0, RefuseWrites(0)), (0, RefuseWrites(1)), (at, AcceptWrites(1))];
     let answer_unseen = vec![(0, RefuseWrites(0)), (2400, Cut(ETCD, 1)), (2400, AcceptWrites(0))];
     let cases: [(Mutation, &[usize], Faults); 10] = [
-        (Mutation::IgnoresChallenge, &[], mute.clone()),
-        (Mutation::CountsUnconfirmedHeartbeat, &[], mute.clone()),
-        (Mutation::IgnoresPublishedTerms, &[], mute.clone()),
+        (Mutation::IgnoresChallenge, &[], primary_cannot_write.clone()),
+        (Mutation::CountsUnconfirmedHeartbeat, &[], primary_cannot_write.clone()),
+        (Mutation::IgnoresPublishedTerms, &[], primary_cannot_write.clone()),
         (Mutation::BackdatesHeartbeats, &[], vec![(0, PowerOff(0))]),
-        (Mutation::DeposesEarly, &[], mute.clone()),
-        (Mutation::DeposesUnannounced, &[], mute.clone()),
-        (Mutation::DeposesLegacyPrimary, &[0], mute),
+        (Mutation::DeposesEarly, &[], primary_cannot_write.clone()),
+        (Mutation::DeposesUnannounced, &[], primary_cannot_write.clone()),
+        (Mutation::DeposesLegacyPrimary, &[0], primary_cannot_write),
         (Mutation::OvervaluesReads, &[], late_challenge(3000)),
         (Mutation::ChallengesLate, &[], late_challenge(10_000)),
         (Mutation::DeposesUnconditionally, &[], answer_unseen),

@@ -14,7 +14,7 @@ use super::consensus::{MERGE_MS, sweep};
 use super::spans::spans;
 use super::stalls::stalls;
 
-/// The three times add up to the period.
+/// The availability of a capability or service. `up_ms`, `down_ms` and `unknown_ms` add up to the period.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Availability {
@@ -24,16 +24,16 @@ pub struct Availability {
     pub service: Option<String>,
     pub up_ms: i64,
     pub down_ms: i64,
-    /// No host was recording, or it was not deployed.
+    /// The time in which no host was recording, or the capability or service was not deployed.
     pub unknown_ms: i64,
     pub outages: usize,
     /// The share of the observed time in which it was up.
     pub observed: Option<f64>,
-    /// For the current cluster file.
+    /// The availability that the fault tree predicts for the current cluster file.
     pub predicted: Option<f64>,
 }
 
-/// For each capability and service of the cluster.
+/// Returns one row for each capability and service of the cluster.
 pub fn availability(records: &Records<'_>, cluster: &Cluster, period: Range<i64>) -> Vec<Availability> {
     let mut observed: BTreeMap<&str, (Availability, Option<i64>)> = BTreeMap::new();
     let spans = spans(records);
@@ -51,8 +51,8 @@ pub fn availability(records: &Records<'_>, cluster: &Cluster, period: Range<i64>
     let mut rows = Vec::new();
     for (capability, rule) in components::capabilities(cluster) {
         let id = capability.id();
-        let own = scopes.iter().filter(|scope| scope.subject.capability == capability);
-        let services = own.filter_map(|scope| Some((Some(scope.subject.service.clone()?), &scope.rule)));
+        let own_scopes = scopes.iter().filter(|scope| scope.subject.capability == capability);
+        let services = own_scopes.filter_map(|scope| Some((Some(scope.subject.service.clone()?), &scope.rule)));
         for (service, rule) in [(None, &rule)].into_iter().chain(services) {
             let subject = service.as_ref().map_or(id.to_owned(), |name| format!("{id}/{name}"));
             let row = observed.remove(subject.as_str()).unwrap_or_default().0;

@@ -1,4 +1,4 @@
-//! Explains failovers, outages of the database, and the failures that an operator's command causes on purpose.
+//! Finds the causes of failovers and database outages, and attributes expected failures to operator commands.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
@@ -9,13 +9,13 @@ use super::entry::{Entry, Kind};
 
 /// Hosts detect one event at different times, so an effect can be dated this much before or after its cause.
 pub(super) const DETECTION_MS: i64 = 3000;
-/// For how long a command without a recorded end counts as running.
+/// How long a command without a recorded end counts as running.
 const ABANDONED_MS: i64 = 600_000;
 /// A failover can complete this long after its cause has ended, as when a partition heals.
 const AFTERMATH_MS: i64 = 10_000;
-/// For this long, a command without a result is taken to be running.
+/// How long a command without a result is reported as running and can explain failures.
 const UNFINISHED_MS: i64 = 30_000;
-/// By this much, the end of an outage can follow its failover.
+/// The maximum delay from a failover to the end of its outage.
 const RECOVERY_MS: i64 = 60_000;
 /// Writes can stop this long before the agent records the repair that stopped them.
 const REPAIR_LAG_MS: i64 = 1000;
@@ -28,24 +28,24 @@ pub(super) fn running_commands(entries: &[Entry]) -> Vec<Option<usize>> {
     let results = entries.iter().filter(|entry| entry.kind == Kind::ActionEnded);
     let ends: HashMap<_, _> = results.map(|entry| (entry.argument("action"), entry.at_ms)).collect();
     let mut running: Vec<(usize, i64)> = Vec::new();
-    let command = |(place, entry): (usize, &Entry)| {
+    let command = |(index, entry): (usize, &Entry)| {
         // A verification reveals failures, but causes none.
         let verifies = entry.argument("command").is_some_and(|command| command.starts_with("db verify"));
         if entry.kind == Kind::ActionStarted && !verifies {
             let end_ms = ends.get(&entry.argument("action")).copied();
             // A command that was killed has certainly ended when the next one starts.
             running.retain(|(earlier, _)| ends.contains_key(&entries[*earlier].argument("action")));
-            running.push((place, end_ms.unwrap_or(entry.at_ms + ABANDONED_MS)));
+            running.push((index, end_ms.unwrap_or(entry.at_ms + ABANDONED_MS)));
         }
-        // What a command has stopped can be seen to return just after its end. What fails after its end is not its doing.
+        // A member that a command stopped may recover just after the command ends. A later failure is unrelated.
         let lag_ms = if entry.kind <= Kind::OutageStarted { 0 } else { DETECTION_MS };
         running.retain(|(_, end_ms)| entry.at_ms <= end_ms + DETECTION_MS);
-        running.iter().rfind(|(_, end_ms)| entry.at_ms <= end_ms + lag_ms).map(|(place, _)| *place)
+        running.iter().rfind(|(_, end_ms)| entry.at_ms <= end_ms + lag_ms).map(|(index, _)| *index)
     };
     entries.iter().enumerate().map(command).collect()
 }
 
-/// Rewords the start of a command that has no result, if it may have been killed long before `at_ms`.
+/// Marks a command without a result as unfinished, if it may have been killed long before `at_ms`.
 pub(super) fn qualify_unfinished(start: &mut Entry, at_ms: i64, entries: &[Entry]) {
     let is_result =
         |entry: &Entry| entry.kind == Kind::ActionEnded && entry.argument("action") == start.argument("action");
@@ -57,15 +57,15 @@ pub(super) fn qualify_unfinished(start: &mut Entry, at_ms: i64, entries: &[Entry
 
 /// Rewrites the notes of the entries that it can explain. `commands` is the result of [`running_commands`].
 pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
-    // The latest failure of each host and of its database's components, and when that ended.
+    // The index and end time of the latest failure of each host and of its database components.
     let mut failures: HashMap<(String, Option<String>), (usize, Option<i64>)> = HashMap::new();
     let mut fault_ms = i64::MIN;
     let results = entries.iter().filter(|entry| entry.kind == Kind::ActionEnded);
     let ended: HashSet<_> = results.filter_map(|entry| entry.argument("action").map(str::to_owned)).collect();
-    for (place, command) in commands.iter().enumerate() {
-        let entry = &entries[place];
+    for (index, command) in commands.iter().enumerate() {
+        let entry = &entries[index];
         let key = || (entry.host.clone().unwrap_or_default(), entry.component.clone());
-        // What fails during a drill, or after the loss of a host, is no doing of the command itself.
+        // A failure during a drill or after the loss of a host is not attributed to the command.
         let planned = command.filter(|start| entries[*start].at_ms > fault_ms);
         // A command without a result may have been killed long before, so the failure keeps its own reason.
         let planned = planned.filter(|start| {
@@ -77,12 +77,12 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
             (Kind::Fault, _) => fault_ms = entry.at_ms,
             (Kind::HostUnreachable, _) => {
                 fault_ms = entry.at_ms;
-                failures.insert(key(), (place, None));
+                failures.insert(key(), (index, None));
             }
             (Kind::MemberFailed, Some(command)) => {
-                entries[place].note = reworded(entry, Note::new("history-member-stopped")).with("command", command);
+                entries[index].note = reworded(entry, Note::new("history-member-stopped")).with("command", command);
             }
-            (Kind::MemberFailed, None) if affects_primary(entry) => drop(failures.insert(key(), (place, None))),
+            (Kind::MemberFailed, None) if affects_primary(entry) => drop(failures.insert(key(), (index, None))),
             (Kind::HostReachable | Kind::HostRemoved | Kind::MemberRecovered, _) if !failures.is_empty() => {
                 failures.entry(key()).and_modify(|(_, end_ms)| *end_ms = Some(entry.at_ms));
             }
@@ -92,15 +92,15 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
                     Some(host.as_str()) == entry.argument("from") && is_recent(end_ms)
                 });
                 let cause = candidates.map(|(_, (first, _))| *first).min_by_key(|first| (entries[*first].kind, *first));
-                let command = commands[place].and_then(|start| entries[start].argument("command"));
-                let downtime_ms = downtime_ms(entries, place);
+                let command = commands[index].and_then(|start| entries[start].argument("command"));
+                let downtime_ms = downtime_ms(entries, index);
                 let mut cause = cause.map(|first| &entries[first]);
                 if command.is_none() {
-                    cause = cause.or_else(|| late_failure(entry, &entries[place..]));
+                    cause = cause.or_else(|| late_failure(entry, &entries[index..]));
                     cause = of_stopped_writes(entries, entry.at_ms - downtime_ms.unwrap_or(0)..=entry.at_ms, cause);
                     // A client's lock can begin the outage, but never causes a kill.
                     cause = cause.map(|cause| match cause.kind {
-                        Kind::WritesBlocked => later_kill(cause, &entries[..place]).unwrap_or(cause),
+                        Kind::WritesBlocked => later_kill(cause, &entries[..index]).unwrap_or(cause),
                         _ => cause,
                     });
                 }
@@ -109,7 +109,7 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
                     (None, Some(command)) => reworded(entry, Note::new("history-switchover")).with("command", command),
                     (None, None) => entry.note.clone(),
                 };
-                (entries[place].duration_ms, entries[place].note) = (downtime_ms, note);
+                (entries[index].duration_ms, entries[index].note) = (downtime_ms, note);
             }
             _ => {}
         }
@@ -118,8 +118,8 @@ pub(super) fn explain(entries: &mut [Entry], commands: &[Option<usize>]) {
 
 /// A failover can complete before the former primary's agent records the failure.
 fn late_failure<'a>(failover: &Entry, later: &'a [Entry]) -> Option<&'a Entry> {
-    let mut soon = later.iter().take_while(|it| it.at_ms - failover.at_ms <= REPAIR_LAG_MS);
-    soon.find(|it| {
+    let mut following = later.iter().take_while(|it| it.at_ms - failover.at_ms <= REPAIR_LAG_MS);
+    following.find(|it| {
         it.kind == Kind::MemberFailed && affects_primary(it) && it.host.as_deref() == failover.argument("from")
     })
 }
@@ -129,7 +129,7 @@ fn later_kill<'a>(blocked: &Entry, earlier: &'a [Entry]) -> Option<&'a Entry> {
     since.find(|it| it.note.code == SERVER_KILLED && it.host == blocked.host)
 }
 
-/// The best explanation of a period without writes. `first` is the first failure, which may be only a symptom.
+/// The most specific cause of a period without writes. `first` is the first failure, which may be only a symptom.
 pub(super) fn of_stopped_writes<'a>(
     entries: &'a [Entry],
     period: RangeInclusive<i64>,
@@ -138,13 +138,13 @@ pub(super) fn of_stopped_writes<'a>(
     let recent = &entries[entries.partition_point(|entry| entry.at_ms < period.start() - DETECTION_MS)..];
     let of_kind = |kind| recent.iter().take_while(|it| it.at_ms <= *period.end()).filter(move |it| it.kind == kind);
     let stopped = of_kind(Kind::WritesStopped).next();
-    let is_finding = |entry: &&Entry| match entry.kind {
+    let is_real_failure = |entry: &&Entry| match entry.kind {
         Kind::MemberFailed => entry.note.inner("reason").is_none_or(|reason| !SYMPTOMS.contains(&reason.code.as_str())),
         kind => kind == Kind::AgentUnresponsive,
     };
     let failure = first
-        .filter(is_finding)
-        .or_else(|| of_kind(Kind::MemberFailed).filter(is_finding).find(|it| affects_primary(it)));
+        .filter(is_real_failure)
+        .or_else(|| of_kind(Kind::MemberFailed).filter(is_real_failure).find(|it| affects_primary(it)));
     // A repair after a failure is a reaction to it.
     let is_cause = |repair: &&Entry| {
         affects_primary(repair) && failure.is_none_or(|failure| repair.at_ms <= failure.at_ms + REPAIR_LAG_MS)
@@ -163,7 +163,7 @@ pub(super) fn of_stopped_writes<'a>(
         .or(first)
 }
 
-/// Whether an entry only says that the writer stopped committing.
+/// Whether an entry reports that the writer stopped committing, but no reason.
 pub(super) fn is_unexplained_stall(entry: &Entry) -> bool {
     entry.note.code == "history-writer-stalled"
 }
@@ -172,7 +172,7 @@ pub(super) fn reworded(entry: &Entry, note: Note) -> Note {
     Note { args: entry.note.args.clone(), ..note }
 }
 
-/// A failed backup or service on the previous primary is no reason for a failover.
+/// Whether the entry's component can cause a failover. A failed backup or service cannot.
 pub(super) fn affects_primary(entry: &Entry) -> bool {
     entry
         .component
@@ -181,10 +181,10 @@ pub(super) fn affects_primary(entry: &Entry) -> bool {
 }
 
 /// The duration of the database's outage around a failover.
-fn downtime_ms(entries: &[Entry], place: usize) -> Option<i64> {
-    let Entry { at_ms, component, .. } = &entries[place];
-    let earlier = entries[..place].iter().rev().take_while(|entry| at_ms - entry.at_ms <= DETECTION_MS);
-    let later = entries[place..].iter().take_while(|entry| entry.at_ms - at_ms <= RECOVERY_MS);
+fn downtime_ms(entries: &[Entry], index: usize) -> Option<i64> {
+    let Entry { at_ms, component, .. } = &entries[index];
+    let earlier = entries[..index].iter().rev().take_while(|entry| at_ms - entry.at_ms <= DETECTION_MS);
+    let later = entries[index..].iter().take_while(|entry| entry.at_ms - at_ms <= RECOVERY_MS);
     let covers = |entry: &&Entry| {
         (entry.kind, &entry.component) == (Kind::OutageEnded, component)
             && entry.duration_ms.is_some_and(|duration_ms| entry.at_ms - duration_ms <= *at_ms)

@@ -1,4 +1,4 @@
-//! The state of the cluster over time, from the views of several recorders.
+//! Merges the views of several recorders into the state of the cluster over time.
 //!
 //! A capability is up if any recorder sees it work, because it then serves clients. It is down if all recorders see it
 //! down. A recorder that is cut off therefore causes no false outage, and no quorum is needed to record a real one.
@@ -11,14 +11,14 @@ use wire::history::{HostState, View};
 use super::spans::Span;
 use super::stalls::Stall;
 
-/// Outages that are closer than this count as one. Recorders confirm changes one by one, which leaves such seams.
+/// Outages that are closer than this count as one. Recorders confirm changes separately, which leaves short gaps.
 pub(super) const MERGE_MS: i64 = 1000;
 
-/// The views that hold during a period, by recorder.
+/// The views that are valid during a period, by recorder.
 #[derive(Default)]
 pub(super) struct Views<'a> {
     pub spans: BTreeMap<&'a str, Span<'a>>,
-    /// Whether the database works, where its heartbeats decide that.
+    /// Set while the database's heartbeats override the views.
     commits: Option<bool>,
 }
 
@@ -28,11 +28,11 @@ pub(super) fn sweep<'a>(spans: &[Span<'a>], stalls: &[Stall<'_>], mut visit: imp
     times.extend(stalls.iter().flat_map(|it| [it.period.start, it.period.end, it.works_until_ms]));
     times.sort_unstable();
     times.dedup();
-    let (mut views, mut waiting) = (Views::default(), spans.iter().peekable());
+    let (mut views, mut upcoming) = (Views::default(), spans.iter().peekable());
     let (mut stalls, mut stalled_until_ms, mut works_until_ms) = (stalls.iter().peekable(), i64::MIN, i64::MIN);
     for (&from_ms, &until_ms) in times.iter().zip(times.iter().skip(1)) {
         views.spans.retain(|_, span| span.until_ms > from_ms);
-        while let Some(span) = waiting.next_if(|span| span.from_ms <= from_ms) {
+        while let Some(span) = upcoming.next_if(|span| span.from_ms <= from_ms) {
             views.spans.insert(span.recorder, *span);
         }
         while let Some(stall) = stalls.next_if(|stall| stall.period.start <= from_ms) {
@@ -49,7 +49,7 @@ impl<'a> Views<'a> {
         self.spans.values().map(|span| span.view)
     }
 
-    /// Whether each observed subject works.
+    /// Whether each observed capability or service works.
     pub fn subjects(&self) -> BTreeMap<&'a str, bool> {
         let down = self.all().flat_map(|view| &view.down).map(|subject| (subject.as_str(), false));
         let mut subjects: BTreeMap<_, _> = down.collect();
@@ -58,7 +58,7 @@ impl<'a> Views<'a> {
         subjects
     }
 
-    /// What most of the other recorders say about a host; `None` if there is none.
+    /// The host's state by majority vote of the other recorders; `None` if there are none.
     pub fn host(&self, host: &str) -> Option<HostState> {
         let others = self.spans.values().filter(|span| span.recorder != host);
         let votes = others.map(|span| span.view.hosts.get(host).copied().unwrap_or(HostState::Reachable));

@@ -1,4 +1,4 @@
-//! One line of the timeline, and the selection of lines.
+//! Timeline entries and their filter.
 
 use std::collections::BTreeSet;
 
@@ -46,7 +46,7 @@ pub struct Entry {
     /// A component, a capability or `service/NAME`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub component: Option<String>,
-    /// Of the condition that this entry ends; for a failover, of the database's outage.
+    /// The duration of the condition that this entry ends; for a failover, that of the database outage.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub duration_ms: Option<i64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -93,7 +93,7 @@ impl Entry {
     }
 }
 
-/// Such as `4.2s`, `3m05s` or `2d04h`.
+/// Formats a duration like `4.2s`, `3m05s` or `2d04h`.
 pub fn duration_text(ms: i64) -> String {
     match ms.max(0) / 1000 {
         s @ ..60 => format!("{s}.{}s", ms.max(0) % 1000 / 100),
@@ -107,21 +107,21 @@ pub fn duration_text(ms: i64) -> String {
 pub struct Filter {
     pub since_ms: Option<i64>,
     pub until_ms: Option<i64>,
-    /// Empty selects all.
+    /// An empty set matches all entries.
     pub hosts: BTreeSet<String>,
     pub components: BTreeSet<String>,
-    /// Only the latest entries.
+    /// Keeps only this many of the latest entries.
     pub limit: Option<usize>,
 }
 
 impl Filter {
-    /// Lets a capability select its own components, and a bare name select that service.
+    /// Adds the components of each selected capability, and the component ID of each selected service name.
     #[must_use]
     pub fn expanded(mut self, cluster: &Cluster) -> Self {
-        let named = self.components.clone();
-        self.components.extend(named.iter().map(|name| components::service_leaf(name)));
+        let selected = self.components.clone();
+        self.components.extend(selected.iter().map(|name| components::service_leaf(name)));
         let requirements = components::requirements(cluster);
-        for requirement in requirements.iter().filter(|r| named.contains(r.subject.capability.id())) {
+        for requirement in requirements.iter().filter(|r| selected.contains(r.subject.capability.id())) {
             self.components.extend(requirement.rule.leaves().into_iter().map(|(leaf, _)| leaf.to_owned()));
         }
         self
@@ -129,14 +129,17 @@ impl Filter {
 
     /// Does not consider the limit.
     pub fn matches(&self, entry: &Entry) -> bool {
-        let among = |wanted: &BTreeSet<String>, value: Option<&str>| value.is_some_and(|value| wanted.contains(value));
+        let includes =
+            |wanted: &BTreeSet<String>, value: Option<&str>| value.is_some_and(|value| wanted.contains(value));
         let component = entry.component.as_deref();
         let family = component.and_then(|leaf| leaf.split('/').next());
         self.since_ms.is_none_or(|since_ms| entry.at_ms >= since_ms)
             && self.until_ms.is_none_or(|until_ms| entry.at_ms <= until_ms)
             && (self.hosts.is_empty()
-                || among(&self.hosts, entry.host.as_deref())
-                || among(&self.hosts, entry.argument("from")))
-            && (self.components.is_empty() || among(&self.components, component) || among(&self.components, family))
+                || includes(&self.hosts, entry.host.as_deref())
+                || includes(&self.hosts, entry.argument("from")))
+            && (self.components.is_empty()
+                || includes(&self.components, component)
+                || includes(&self.components, family))
     }
 }

@@ -4,16 +4,16 @@ use std::collections::HashMap;
 
 use super::entry::{Entry, Kind};
 
-/// Changes are confirmed after a few seconds and dated back. Waiting for them keeps the output in order.
+/// Changes are confirmed after a few seconds and backdated. Waiting this long keeps the output in order.
 const SETTLE_MS: i64 = 5000;
-/// An entry that follows from views moves by up to this much when the view of another recorder arrives.
+/// The time of an entry derived from views can shift by this much when another recorder's view arrives.
 const SHIFT_MS: u64 = 3000;
 
 type Identity = (Kind, Option<String>, Option<String>, Option<String>);
 
 #[derive(Debug)]
 pub struct Follower {
-    /// Earlier entries were left out on purpose.
+    /// Earlier entries are ignored.
     from_ms: i64,
     shown: HashMap<Identity, Vec<i64>>,
 }
@@ -32,7 +32,7 @@ impl Follower {
             let identity = (entry.kind, entry.host.clone(), entry.component.clone(), detail);
             let times = unmatched.entry(identity.clone()).or_default();
             match times.iter().position(|at_ms| at_ms.abs_diff(entry.at_ms) <= SHIFT_MS) {
-                Some(place) => drop(times.remove(place)),
+                Some(index) => drop(times.remove(index)),
                 None => {
                     self.shown.entry(identity).or_default().push(entry.at_ms);
                     new.push(entry);

@@ -12,13 +12,13 @@ use super::planned::has_unplanned_failure;
 
 /// An unresolved incident is active for this long after its latest entry.
 const RELATED_MS: i64 = 60_000;
-/// The same for one that is resolved.
+/// A resolved incident is active for this long after its latest entry.
 const AFTERMATH_MS: i64 = 10_000;
 /// Hosts that are lost this close together are assumed to share a cause, such as a partition or a power failure.
 const SIMULTANEOUS_MS: i64 = 10_000;
-/// What fails this soon after a boot has not started yet.
+/// A member that fails this soon after a boot is still starting.
 const STARTUP_MS: i64 = 20_000;
-/// Notifications wait for up to five minutes.
+/// How late an alert can join an incident. Notifications are delayed by up to five minutes.
 const ALERT_DELAY_MS: i64 = 360_000;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -43,7 +43,7 @@ pub struct Incident {
 pub struct Outage {
     pub component: String,
     pub started_ms: i64,
-    /// `None` while it lasts.
+    /// `None` while the outage is ongoing.
     pub duration_ms: Option<i64>,
 }
 
@@ -66,12 +66,11 @@ pub(super) fn condition(entry: &Entry) -> Option<(Condition<'_>, bool)> {
 
 #[derive(Default)]
 struct Group {
-    /// Indices of entries.
     members: Vec<usize>,
     unresolved: usize,
     latest_ms: i64,
     resolved_ms: i64,
-    /// Until when new failures count as its symptoms.
+    /// New failures count as its symptoms until this time.
     spreads_until_ms: i64,
     during: Option<usize>,
 }
@@ -81,7 +80,7 @@ impl Group {
         at_ms - self.latest_ms <= if self.unresolved > 0 { RELATED_MS } else { AFTERMATH_MS }
     }
 
-    /// Once its failures have recovered, they do not explain what fails during a later command.
+    /// Whether the group was resolved and a later command is running, whose failures it then does not explain.
     fn is_superseded_by(&self, command: Option<usize>) -> bool {
         self.unresolved == 0 && self.resolved_ms != 0 && command > self.during
     }
@@ -89,46 +88,47 @@ impl Group {
     /// Whether a command started after it began, and it has had no fault, lost host or new outage since.
     fn is_unrelated_to(&self, entries: &[Entry], command: Option<usize>) -> bool {
         command.filter(|start| *start > self.members[0]).is_some_and(|start| {
-            let mut since = self.members.iter().rev().take_while(|place| **place > start);
+            let mut since = self.members.iter().rev().take_while(|index| **index > start);
             !since
-                .any(|place| matches!(entries[*place].kind, Kind::Fault | Kind::HostUnreachable | Kind::OutageStarted))
+                .any(|index| matches!(entries[*index].kind, Kind::Fault | Kind::HostUnreachable | Kind::OutageStarted))
         })
     }
 
-    /// Once it is resolved, it explains only relapses of its components, and late symptoms on the host where it began.
-    /// A host that returns from a boot or a drill can also disturb the members that it rejoins, but not their links.
+    /// A resolved group explains only repeated failures of its components, and late symptoms on the host where it
+    /// began. A host that returns from a boot or a drill can also disturb the members that it rejoins, but not their
+    /// links.
     fn explains_failure(&self, entries: &[Entry], failure: &Entry) -> bool {
         let rejoins =
-            || self.members.iter().any(|place| matches!(entries[*place].kind, Kind::HostBooted | Kind::Fault));
+            || self.members.iter().any(|index| matches!(entries[*index].kind, Kind::HostBooted | Kind::Fault));
         self.unresolved > 0
             || self.resolved_ms == 0
             || entries[self.members[0]].host == failure.host
-            || self.members.iter().rev().any(|place| entries[*place].component == failure.component)
+            || self.members.iter().rev().any(|index| entries[*index].component == failure.component)
             || (failure.component.as_deref() != Some(crate::NETWORK) && rejoins())
     }
 
-    /// The loss of a host is a cause of its own, unless the group began with something that explains it.
+    /// A lost host starts a new incident, unless the group's first entry explains the loss.
     fn explains_loss(&self, entries: &[Entry], loss: &Entry) -> bool {
         let (first, at_ms) = (&entries[self.members[0]], loss.at_ms);
         match first.kind {
             Kind::Fault => self.unresolved > 0 || self.resolved_ms == 0,
             Kind::HostUnreachable => self.unresolved > 0 && at_ms - first.at_ms <= SIMULTANEOUS_MS,
-            // Hosts that have not come back.
-            _ if self.members.iter().any(|place| entries[*place].kind == Kind::NotRecorded) => self.resolved_ms == 0,
+            // The host has not returned after a gap in the recording.
+            _ if self.members.iter().any(|index| entries[*index].kind == Kind::NotRecorded) => self.resolved_ms == 0,
             Kind::HostBooted if first.host != loss.host => self.resolved_ms == 0,
             _ => at_ms - first.at_ms <= DETECTION_MS,
         }
     }
 
-    /// A repeated entry does not prolong the spread, or a flapping member would attract every later failure.
-    fn add(&mut self, place: usize, entry: &Entry, is_repeated: bool) {
-        self.members.push(place);
+    /// A repeated entry does not extend the symptom window, or a flapping member would absorb every later failure.
+    fn add(&mut self, index: usize, entry: &Entry, is_repeated: bool) {
+        self.members.push(index);
         if entry.kind == Kind::Alert {
             return;
         }
         let end_ms = entry.at_ms + entry.duration_ms.filter(|_| entry.kind == Kind::NotRecorded).unwrap_or(0);
         self.latest_ms = self.latest_ms.max(end_ms);
-        let spread_ms = match entry.kind {
+        let window_ms = match entry.kind {
             // Each fault of a drill, and each gap in the recording, has symptoms of its own.
             Kind::Fault | Kind::NotRecorded => RELATED_MS,
             _ if is_repeated => return,
@@ -137,22 +137,22 @@ impl Group {
             Kind::MemberFailed | Kind::Failover | Kind::Repair | Kind::OutageEnded => AFTERMATH_MS,
             _ => return,
         };
-        self.spreads_until_ms = self.spreads_until_ms.max(end_ms + spread_ms);
+        self.spreads_until_ms = self.spreads_until_ms.max(end_ms + window_ms);
     }
 }
 
-/// Returns the incidents with an entry that the filter selects, and marks their entries.
-/// `commands` has the command that was running at each.
+/// Returns the incidents with an entry that the filter selects, and sets the incident ID of their entries. `commands`
+/// has the running command for each entry.
 pub(super) fn group(entries: &mut [Entry], commands: &[Option<usize>], filter: &Filter) -> Vec<Incident> {
     let groups = assign(entries, commands);
     let mut incidents: Vec<Incident> = Vec::new();
     for group in groups {
-        if !group.members.iter().any(|place| filter.matches(&entries[*place])) {
+        if !group.members.iter().any(|index| filter.matches(&entries[*index])) {
             continue;
         }
         let Some(mut incident) = summarize(entries, &group, commands) else { continue };
         incident.id = incident.id.max(incidents.last().map_or(0, |last| last.id + 1));
-        group.members.iter().for_each(|place| entries[*place].incident = Some(incident.id));
+        group.members.iter().for_each(|index| entries[*index].incident = Some(incident.id));
         incidents.push(incident);
     }
     incidents
@@ -164,56 +164,57 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
     let mut open: BTreeMap<Condition<'_>, usize> = BTreeMap::new();
     // The group and time of the latest entry of each kind, host and component.
     let mut seen: BTreeMap<Condition<'_>, (usize, i64)> = BTreeMap::new();
-    for (place, entry) in entries.iter().enumerate() {
+    for (index, entry) in entries.iter().enumerate() {
         let (host, at_ms) = (entry.host.as_deref(), entry.at_ms);
         let identity = (entry.kind, host, entry.component.as_deref());
         recent.retain(|group| at_ms - groups[*group].latest_ms <= ALERT_DELAY_MS);
         let is_active = |group: &usize| groups[*group].is_active(at_ms);
-        let accepts_failures = |group: &usize| is_active(group) && !groups[*group].is_superseded_by(commands[place]);
-        let is_spreading = |group: &usize| accepts_failures(group) && at_ms <= groups[*group].spreads_until_ms;
+        let accepts_failures = |group: &usize| is_active(group) && !groups[*group].is_superseded_by(commands[index]);
+        let accepts_symptoms = |group: &usize| accepts_failures(group) && at_ms <= groups[*group].spreads_until_ms;
         // The newest incident comes first, so that the events of an older one do not divert its symptoms.
-        let spreading = recent.iter().copied().rfind(is_spreading);
-        let active = spreading.or_else(|| recent.iter().copied().rfind(is_active));
-        let lost = |host| open.get(&(Kind::HostUnreachable, host, None)).copied();
-        let of_host = || lost(host).or_else(|| open.get(&(Kind::AgentUnresponsive, host, None)).copied());
+        let accepting = recent.iter().copied().rfind(accepts_symptoms);
+        let active = accepting.or_else(|| recent.iter().copied().rfind(is_active));
+        let loss_group = |host| open.get(&(Kind::HostUnreachable, host, None)).copied();
+        let host_group = || loss_group(host).or_else(|| open.get(&(Kind::AgentUnresponsive, host, None)).copied());
         let seen_within = |key, limit_ms: i64| seen.get(&key).filter(|it| at_ms - it.1 <= limit_ms).map(|it| it.0);
-        let of_boot = || seen_within((Kind::HostBooted, host, None), STARTUP_MS);
+        let boot_group = || seen_within((Kind::HostBooted, host, None), STARTUP_MS);
         let flapping = || seen_within(identity, RELATED_MS).filter(accepts_failures);
-        let is_related = |group: &usize| !groups[*group].is_unrelated_to(entries, commands[place]);
+        let is_related = |group: &usize| !groups[*group].is_unrelated_to(entries, commands[index]);
         let precedes_unexplained_loss = || {
-            let mut soon = entries[place..].iter().take_while(|it| it.at_ms - at_ms <= DETECTION_MS);
-            let loss = soon.find(|it| it.note.code == "history-host-unreachable" && lost(it.host.as_deref()).is_none());
-            loss.zip(spreading).is_some_and(|(loss, group)| !groups[group].explains_loss(entries, loss))
+            let mut following = entries[index..].iter().take_while(|it| it.at_ms - at_ms <= DETECTION_MS);
+            let loss = following
+                .find(|it| it.note.code == "history-host-unreachable" && loss_group(it.host.as_deref()).is_none());
+            loss.zip(accepting).is_some_and(|(loss, group)| !groups[group].explains_loss(entries, loss))
         };
         let condition = condition(entry);
         let (group, may_begin) = match (condition, entry.kind) {
-            (_, Kind::HostReachable) => (of_host(), false),
+            (_, Kind::HostReachable) => (host_group(), false),
             // A host that is renamed, or removed while it runs, has failed members although it was never lost.
             (_, Kind::HostRemoved) => {
-                (of_host().or_else(|| open.iter().find(|it| it.0.1 == host).map(|it| *it.1)), false)
+                (host_group().or_else(|| open.iter().find(|it| it.0.1 == host).map(|it| *it.1)), false)
             }
             (Some((key, false)), _) => (open.get(&key).copied(), false),
             (Some(_), _) if open.contains_key(&identity) => (open.get(&identity).copied(), false),
             (_, Kind::HostUnreachable) => {
-                let explaining = spreading.filter(|group| groups[*group].explains_loss(entries, entry));
-                // A host with a faulty link misses healthy ones too.
+                let explaining = accepting.filter(|group| groups[*group].explains_loss(entries, entry));
+                // A host with a faulty link also reports healthy hosts as unreachable.
                 let mut links = open.iter().filter(|(key, _)| key.2 == Some(crate::NETWORK)).map(|(_, group)| *group);
-                let of_link = links.next().filter(|_| entry.note.code == "history-host-partitioned");
-                (of_host().filter(is_spreading).or(explaining).or(of_link), true)
+                let link_group = links.next().filter(|_| entry.note.code == "history-host-partitioned");
+                (host_group().filter(accepts_symptoms).or(explaining).or(link_group), true)
             }
             (_, Kind::MemberFailed) => {
-                let explaining = spreading.filter(|group| groups[*group].explains_failure(entries, entry));
-                (of_boot().or(explaining).or_else(flapping), true)
+                let explaining = accepting.filter(|group| groups[*group].explains_failure(entries, entry));
+                (boot_group().or(explaining).or_else(flapping), true)
             }
-            (_, Kind::HealingStarted) => (of_boot().or(active), true),
+            (_, Kind::HealingStarted) => (boot_group().or(active), true),
             // An outage dates from the last heartbeat, so it can precede the loss that causes it.
             (_, Kind::OutageStarted) if precedes_unexplained_loss() => (None, true),
-            (Some(_), _) => (of_boot().or(spreading).or_else(flapping), true),
-            (None, Kind::HostBooted) => (of_host().or(spreading.filter(is_related)), true),
-            (None, Kind::Fault) => (spreading.filter(|group| groups[*group].unresolved > 0), true),
+            (Some(_), _) => (boot_group().or(accepting).or_else(flapping), true),
+            (None, Kind::HostBooted) => (host_group().or(accepting.filter(is_related)), true),
+            (None, Kind::Fault) => (accepting.filter(|group| groups[*group].unresolved > 0), true),
             // The last heartbeat can precede the last view.
             (None, Kind::NotRecorded) => {
-                (spreading.filter(|group| at_ms - entries[groups[*group].members[0]].at_ms <= DETECTION_MS), true)
+                (accepting.filter(|group| at_ms - entries[groups[*group].members[0]].at_ms <= DETECTION_MS), true)
             }
             (None, Kind::WritesStopped | Kind::WritesBlocked) => (active, false),
             (None, Kind::Alert) => (recent.iter().copied().max_by_key(|group| groups[*group].latest_ms), false),
@@ -221,18 +222,18 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
                 let is_reaction = entry.kind == Kind::Repair
                     || entry.note.code == "history-failover"
                     || open.contains_key(&(Kind::OutageStarted, None, entry.component.as_deref()));
-                (lost(entry.argument("from")).or(active.filter(|group| is_reaction || is_related(group))), false)
+                (loss_group(entry.argument("from")).or(active.filter(|group| is_reaction || is_related(group))), false)
             }
             (None, _) => continue,
         };
-        let Some(number) = group.or(may_begin.then_some(groups.len())) else { continue };
-        if number == groups.len() {
-            groups.push(Group { during: commands[place], ..Group::default() });
+        let Some(group_index) = group.or(may_begin.then_some(groups.len())) else { continue };
+        if group_index == groups.len() {
+            groups.push(Group { during: commands[index], ..Group::default() });
         }
         match condition {
             Some((_, true)) if !open.contains_key(&identity) => {
-                open.insert(identity, number);
-                groups[number].unresolved += 1;
+                open.insert(identity, group_index);
+                groups[group_index].unresolved += 1;
             }
             Some((key, false)) => {
                 let ends = |other: &Condition<'_>| match entry.kind {
@@ -248,19 +249,23 @@ fn assign(entries: &[Entry], commands: &[Option<usize>]) -> Vec<Group> {
             }
             _ => {}
         }
-        let is_repeated = seen.insert(identity, (number, at_ms)).is_some_and(|(group, _)| group == number);
-        groups[number].add(place, entry, is_repeated);
-        recent.insert(number);
+        let is_repeated = seen.insert(identity, (group_index, at_ms)).is_some_and(|(group, _)| group == group_index);
+        groups[group_index].add(index, entry, is_repeated);
+        recent.insert(group_index);
     }
     groups
 }
 
 /// `None` if members only restarted during an operator's command.
 fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Option<Incident> {
-    let members = || group.members.iter().map(|place| &entries[*place]);
-    let notable = |entry: &Entry| matches!(entry.kind, Kind::OutageStarted | Kind::Fault);
-    let in_time = |place: &usize| commands[*place] == group.during || condition(&entries[*place]).is_none();
-    if group.during.is_some() && group.unresolved == 0 && group.members.iter().all(in_time) && !members().any(notable) {
+    let members = || group.members.iter().map(|index| &entries[*index]);
+    let is_notable = |entry: &Entry| matches!(entry.kind, Kind::OutageStarted | Kind::Fault);
+    let is_within_command = |index: &usize| commands[*index] == group.during || condition(&entries[*index]).is_none();
+    if group.during.is_some()
+        && group.unresolved == 0
+        && group.members.iter().all(is_within_command)
+        && !members().any(is_notable)
+    {
         return None;
     }
     let started_ms = members().next()?.at_ms;
@@ -280,8 +285,8 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
     // A host that is lost can boot again within seconds.
     let rank = |entry: &&Entry| if entry.kind == Kind::HostBooted { Kind::HostUnreachable } else { entry.kind };
     let first = members().take_while(|entry| entry.at_ms - started_ms <= DETECTION_MS).min_by_key(rank)?;
-    let mut during = group.during.map(|place| &entries[place]);
-    // Without a failure to blame, the command has caused it.
+    let mut during = group.during.map(|index| &entries[index]);
+    // If no failure explains the incident, the command caused it.
     let by_command = first.note.code == "history-member-stopped" || first.kind > Kind::MemberFailed;
     let cause = during.take_if(|_| by_command).map_or_else(|| unplanned_cause(entries, first, &outages), Entry::clone);
     Some(Incident {
@@ -296,15 +301,16 @@ fn summarize(entries: &[Entry], group: &Group, commands: &[Option<usize>]) -> Op
 }
 
 fn unplanned_cause(entries: &[Entry], first: &Entry, outages: &[Outage]) -> Entry {
-    let mut of_database = outages.iter().filter(|outage| outage.component == Capability::Database.id());
+    let mut database_outages = outages.iter().filter(|outage| outage.component == Capability::Database.id());
     let explain = |outage: &Outage| {
         let end_ms = outage.started_ms + outage.duration_ms.unwrap_or(RELATED_MS).min(RELATED_MS);
         of_stopped_writes(entries, outage.started_ms..=end_ms, Some(first))
     };
-    let mut explained = of_database.next().filter(|it| it.started_ms - first.at_ms <= DETECTION_MS).and_then(explain);
+    let mut explained =
+        database_outages.next().filter(|it| it.started_ms - first.at_ms <= DETECTION_MS).and_then(explain);
     // A short stall ends before the agent looks for the responsible session.
     if explained.is_some_and(is_unexplained_stall) {
-        explained = of_database.filter_map(explain).find(|entry| entry.kind == Kind::WritesBlocked).or(explained);
+        explained = database_outages.filter_map(explain).find(|entry| entry.kind == Kind::WritesBlocked).or(explained);
     }
     let mut cause = explained.unwrap_or(first).clone();
     if cause.kind == Kind::OutageStarted {

@@ -42,39 +42,39 @@ fn outlasts_maintenance(loss: &Entry, later: &[Entry], spans: &[Span<'_>]) -> bo
 }
 
 /// Whether an incident's entries include a failure that the maintenance does not explain.
-pub(super) fn has_unplanned_failure(members: &[&Entry]) -> bool {
-    members.iter().filter(|entry| !entry.in_maintenance).any(|entry| match entry.kind {
+pub(super) fn has_unplanned_failure(entries: &[&Entry]) -> bool {
+    entries.iter().filter(|entry| !entry.in_maintenance).any(|entry| match entry.kind {
         Kind::HostUnreachable => true,
-        Kind::MemberFailed => causes_service_outage(entry, members) && !is_symptom(entry, members),
+        Kind::MemberFailed => causes_service_outage(entry, entries) && !is_symptom(entry, entries),
         _ => false,
     })
 }
 
-fn causes_service_outage(failure: &Entry, members: &[&Entry]) -> bool {
-    let period = failure.at_ms - DETECTION_MS..recovery_ms(failure, members);
+fn causes_service_outage(failure: &Entry, entries: &[&Entry]) -> bool {
+    let period = failure.at_ms - DETECTION_MS..recovery_ms(failure, entries);
     failure.component.as_deref().is_some_and(|id| components::is_part(id, components::SERVICE))
-        && members
+        && entries
             .iter()
             .any(|it| it.kind == Kind::OutageStarted && it.component == failure.component && period.contains(&it.at_ms))
 }
 
 /// Whether a service instance failed together with the stopped host, or while a dependency was down.
-fn is_symptom(failure: &Entry, members: &[&Entry]) -> bool {
+fn is_symptom(failure: &Entry, entries: &[&Entry]) -> bool {
     let since_ms = failure.at_ms - DETECTION_MS;
-    members.iter().take_while(|it| it.at_ms <= failure.at_ms + DETECTION_MS).any(|it| {
+    entries.iter().take_while(|it| it.at_ms <= failure.at_ms + DETECTION_MS).any(|it| {
         let is_dependency = it.component.as_deref().is_some_and(|id| DEPENDENCIES.contains(&id))
             && (it.host.is_none() || it.host == failure.host);
         match it.kind {
             Kind::HostUnreachable => it.at_ms >= since_ms,
-            Kind::OutageStarted | Kind::MemberFailed => is_dependency && recovery_ms(it, members) >= since_ms,
+            Kind::OutageStarted | Kind::MemberFailed => is_dependency && recovery_ms(it, entries) >= since_ms,
             _ => false,
         }
     })
 }
 
-/// The end of a member failure or an outage; `i64::MAX` while it lasts.
-fn recovery_ms(failure: &Entry, members: &[&Entry]) -> i64 {
-    let mut ends = members.iter().filter(|it| matches!(it.kind, Kind::MemberRecovered | Kind::OutageEnded));
+/// The end of a member failure or an outage; `i64::MAX` if it is ongoing.
+fn recovery_ms(failure: &Entry, entries: &[&Entry]) -> i64 {
+    let mut ends = entries.iter().filter(|it| matches!(it.kind, Kind::MemberRecovered | Kind::OutageEnded));
     let end = ends.find(|it| it.at_ms >= failure.at_ms && it.host == failure.host && it.component == failure.component);
     end.map_or(i64::MAX, |end| end.at_ms)
 }

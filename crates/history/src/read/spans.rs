@@ -1,4 +1,4 @@
-//! The periods for which the recorders' views hold.
+//! The periods in which the recorders' views are valid.
 
 use std::collections::BTreeMap;
 
@@ -6,12 +6,12 @@ use wire::history::{DAY_MS, Event, Origin, View, day_of};
 
 use super::Records;
 
-/// Recorders whose positions are this close are all still running, and were only read at different moments.
+/// Recorders whose latest observations are this close are all still running, and were only read at different times.
 const POSITION_SPREAD_MS: i64 = 5000;
 /// A running recorder writes its daily view within this time after midnight.
 const DAILY_GRACE_MS: i64 = 10_000;
 
-/// The time for which a recorder's view holds.
+/// A recorder's view, and the period in which it is valid.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Span<'a> {
     pub recorder: &'a str,
@@ -20,11 +20,11 @@ pub(super) struct Span<'a> {
     pub view: &'a View,
 }
 
-/// By their beginning. The last view of a recorder that never returned has no known end, and is left out.
+/// The spans, sorted by start. The last view of a recorder that never returned has no known end, and is omitted.
 pub(super) fn spans<'a>(records: &Records<'a>) -> Vec<Span<'a>> {
     let positions = records.observed_until_ms.values().copied();
     let latest_ms = positions.clone().max().unwrap_or_default();
-    // Beyond this, the views of only some recorders would decide.
+    // After this time, only some recorders have views, which must not decide alone.
     let horizon_ms = positions.filter(|ms| latest_ms - ms <= POSITION_SPREAD_MS).min().unwrap_or(i64::MAX);
     let mut ends: BTreeMap<&str, Option<i64>> =
         records.observed_until_ms.iter().map(|(host, until_ms)| (host.as_str(), Some(*until_ms))).collect();
@@ -36,7 +36,7 @@ pub(super) fn spans<'a>(records: &Records<'a>) -> Vec<Span<'a>> {
             Origin::Resumed { previous_until_ms } => previous_until_ms.map(|ms| ms.min(record.at_ms)),
         };
         let Some(end_ms) = ends.insert(&record.host, previous_end).flatten() else { continue };
-        // If the following views are lost, this one must not stand in for them.
+        // End the view at the next daily view, even if that one was lost.
         let until_ms = end_ms.min(horizon_ms).min((day_of(record.at_ms) + 1) * DAY_MS + DAILY_GRACE_MS);
         if record.at_ms < until_ms {
             spans.push(Span { recorder: &record.host, from_ms: record.at_ms, until_ms, view });

@@ -13,8 +13,8 @@ use super::entry::{Entry, Kind};
 use super::spans::Span;
 use crate::{MIN_STALL_MS, NETWORK};
 
-/// Recorders notice a real stall sooner. If all saw the database work for longer, the record of its end is missing:
-/// the next writer ran an earlier release, its copy was not read, or a host was restored from a snapshot.
+/// Recorders detect a real stall within this time. If all saw the database work for longer, the record of its end is
+/// missing: the next writer ran an earlier release, its copy was not read, or a host was restored from a snapshot.
 const MAX_UNNOTICED_MS: i64 = 6000;
 /// A recorder with a bad link, or on an overloaded host, can rely on an old snapshot of the writer for this long.
 const MAX_STALE_MS: i64 = 15_000;
@@ -28,13 +28,13 @@ const DATABASE_ADDRESS: &str = "vip-database";
 
 pub(super) struct Stall<'a> {
     pub period: Range<i64>,
-    /// The end of the unobserved time after it, for which the heartbeat shows that the database worked.
+    /// The end of the unobserved time after the stall, in which the heartbeat shows that the database worked.
     pub works_until_ms: i64,
     host: &'a str,
     reason: StopReason,
 }
 
-/// By their beginning.
+/// The stalls, sorted by start.
 pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall<'a>> {
     let working = union(spans.iter().filter(|span| span.view.up.contains(Capability::Database.id())));
     let failing = union(spans.iter().filter(|span| span.view.down.contains(Capability::Database.id())));
@@ -58,9 +58,10 @@ pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall
         }
         let next_view_ms = not_ended_at(&observed, end_ms).first().map_or(end_ms, |period| period.start.max(end_ms));
         // If the first view has the database down, clients could not reach the writer yet.
-        let lasts = next_view_ms - end_ms <= WARM_UP_MS && overlap_ms(&working, next_view_ms..next_view_ms + 1) == 0;
+        let lasts_until_view =
+            next_view_ms - end_ms <= WARM_UP_MS && overlap_ms(&working, next_view_ms..next_view_ms + 1) == 0;
         let start_ms = black_hole_start_ms(records, &record.host, start_ms).map_or(start_ms, |ms| ms.min(start_ms));
-        let period = start_ms..if lasts { next_view_ms } else { end_ms };
+        let period = start_ms..if lasts_until_view { next_view_ms } else { end_ms };
         Some(Stall { period, works_until_ms: next_view_ms.min(end_ms + WARM_UP_MS), host: &record.host, reason })
     };
     let mut stalls: Vec<_> = records.sorted.iter().copied().filter_map(stall).collect();
@@ -119,12 +120,11 @@ fn union<'a>(spans: impl Iterator<Item = &'a Span<'a>>) -> Vec<Range<i64>> {
     periods
 }
 
-/// The periods that have not ended at a time.
 fn not_ended_at(periods: &[Range<i64>], at_ms: i64) -> &[Range<i64>] {
     &periods[periods.partition_point(|period| period.end <= at_ms)..]
 }
 
-fn overlap_ms(periods: &[Range<i64>], with: Range<i64>) -> i64 {
-    let overlapping = not_ended_at(periods, with.start).iter().take_while(|period| period.start < with.end);
-    overlapping.map(|period| period.end.min(with.end) - period.start.max(with.start)).sum()
+fn overlap_ms(periods: &[Range<i64>], range: Range<i64>) -> i64 {
+    let overlapping = not_ended_at(periods, range.start).iter().take_while(|period| period.start < range.end);
+    overlapping.map(|period| period.end.min(range.end) - period.start.max(range.start)).sum()
 }

@@ -13,7 +13,7 @@ use crate::record::{Assessment, Contact, Observer, ObserverMemory, Round};
 const HOSTS: [&str; 3] = ["a", "b", "c"];
 const TICK_MS: i64 = 250;
 
-/// Hosts with the same side reach each other. The database works on the side `serving`.
+/// A network partition: hosts on the same side reach each other. The database works on the side `serving`.
 #[derive(Clone, Copy, Debug)]
 struct World {
     /// `None`: powered off.
@@ -80,7 +80,7 @@ impl Simulation {
         }
     }
 
-    /// As read from these hosts, each of which has a full copy.
+    /// The records as read from these hosts, each of which has a full copy.
     fn read(&self, hosts: &[usize]) -> Records<'_> {
         let until = hosts.iter().filter_map(|me| Some((HOSTS[*me].to_owned(), self.observers[*me].until_ms?)));
         Records::new(hosts.iter().flat_map(|_| &self.records), until.collect())
@@ -90,7 +90,7 @@ impl Simulation {
         timeline(&self.read(hosts), &Filter::default()).events.iter().map(line).collect()
     }
 
-    /// Up, down and unknown, in seconds.
+    /// The database's up, down and unknown time, in seconds.
     fn database(&self, hosts: &[usize], from_ms: i64) -> [i64; 3] {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let rows = availability(&self.read(hosts), &cluster, from_ms..self.now_ms);
@@ -185,7 +185,7 @@ fn a_short_outage_counts_only_if_a_host_was_lost() {
 }
 
 #[test]
-fn outages_with_only_a_seam_between_them_are_one() {
+fn outages_separated_by_a_millisecond_are_merged() {
     let mut cluster = Simulation::at(0);
     for (at_ms, works) in [(0, true), (2000, false), (4000, true), (4001, false), (7000, true)] {
         let (mut view, database) = (View::default(), "database".to_owned());
@@ -197,7 +197,7 @@ fn outages_with_only_a_seam_between_them_are_one() {
 }
 
 #[test]
-fn a_failure_after_a_command_is_an_incident_of_its_own() {
+fn a_failure_after_a_command_is_a_separate_incident() {
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "apply".into() };
     let (mut cluster, component) = (Simulation::at(0), || "service/web".to_owned());
     cluster.record(1000, "a", Event::ActionStarted(action.clone()));
@@ -210,7 +210,7 @@ fn a_failure_after_a_command_is_an_incident_of_its_own() {
 }
 
 #[test]
-fn neither_a_verification_nor_its_finding_is_blamed_for_a_later_outage() {
+fn db_verify_and_its_findings_are_not_the_cause_of_a_later_outage() {
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "db verify".into() };
     let mut cluster = Simulation::at(0);
     cluster.record(1000, "a", Event::ActionStarted(action.clone()));
@@ -228,7 +228,7 @@ fn neither_a_verification_nor_its_finding_is_blamed_for_a_later_outage() {
 }
 
 #[test]
-fn a_loss_precedes_its_outage_although_it_is_dated_later() {
+fn a_host_loss_is_listed_before_its_outage_despite_a_later_timestamp() {
     let mut cluster = Simulation::at(0);
     let down = View { down: ["database".into()].into(), ..View::default() };
     let lost = View { hosts: [("b".into(), HostState::Unreachable)].into(), ..down.clone() };
@@ -267,7 +267,7 @@ fn an_isolated_recorder_causes_no_outage() {
 }
 
 #[test]
-fn time_without_a_recorder_is_unknown() {
+fn time_without_a_recorder_counts_as_unknown_availability() {
     let mut cluster = Simulation::at(60_000);
     cluster.run(40, HEALTHY);
     cluster.run(100, World { sides: [None; 3], serving: None });
@@ -319,7 +319,7 @@ fn a_command_appears_once_and_explains_what_happens_during_it() {
 }
 
 #[test]
-fn a_restart_is_not_blamed_for_the_loss_of_a_host() {
+fn a_service_restart_is_not_the_cause_of_a_later_host_loss() {
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "apply".into() };
     let mut cluster = Simulation::at(0);
     cluster.record(1000, "a", Event::ActionStarted(action.clone()));
@@ -336,7 +336,7 @@ fn a_restart_is_not_blamed_for_the_loss_of_a_host() {
 }
 
 #[test]
-fn a_command_without_a_result_is_not_shown_as_certainly_running() {
+fn a_command_without_a_result_is_shown_as_unfinished() {
     for (has_result, expected) in [(true, "history-action-started"), (false, "history-action-unfinished")] {
         let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command: "apply".into() };
         let mut cluster = Simulation::at(0);
@@ -383,7 +383,7 @@ fn a_follower_gets_each_entry_once_although_times_shift() {
 }
 
 #[test]
-fn a_switchover_is_not_blamed_on_a_power_off_after_its_command() {
+fn a_switchover_is_not_attributed_to_a_later_power_off() {
     let command = "maintenance enter a".to_owned();
     let action = Action { id: "1".into(), operator: "ann@desk".into(), address: None, command };
     for (end_ms, expected) in [(9700, "8 switchover b"), (15_000, "10 failover b")] {
@@ -400,7 +400,7 @@ fn a_switchover_is_not_blamed_on_a_power_off_after_its_command() {
 }
 
 #[test]
-fn a_host_that_stays_off_after_its_maintenance_is_not_planned() {
+fn a_host_that_stays_off_after_maintenance_is_an_unplanned_incident() {
     let off = World { sides: [None, Some(0), Some(0)], ..HEALTHY };
     for (seconds, planned) in [(5, true), (23, false)] {
         let mut cluster = Simulation::at(0);
@@ -417,7 +417,7 @@ fn a_host_that_stays_off_after_its_maintenance_is_not_planned() {
 }
 
 #[test]
-fn a_stopped_agent_is_dated_to_its_first_missed_poll_although_a_recorder_is_lost() {
+fn a_stopped_agent_is_backdated_to_its_first_missed_poll_despite_recorder_loss() {
     // The agent on `a` stops at 10 s, which `c` never confirms. `b` confirms it after or before the loss of `c`.
     for loss_ms in [18_000, 20_500] {
         let (mut cluster, assessment) = (Simulation::at(0), Assessment::default());
@@ -460,9 +460,9 @@ fn a_stopped_agent_is_dated_to_its_first_missed_poll_although_a_recorder_is_lost
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 
-    /// Whatever fails, downtime is what a client on the serving side measures, and no condition begins twice.
+    /// For any failures, downtime is as a client on the serving side measures it, and no outage starts twice.
     #[test]
-    fn downtime_agrees_with_the_world(phases in prop::collection::vec((6..12i64, [0..3u8, 0..3, 0..3], any::<bool>()), 1..6)) {
+    fn recorded_downtime_matches_simulated_downtime(phases in prop::collection::vec((6..12i64, [0..3u8, 0..3, 0..3], any::<bool>()), 1..6)) {
         let mut cluster = Simulation::at(0);
         cluster.run(5, HEALTHY);
         let mut expected = [10, 0, 0];

@@ -1,4 +1,4 @@
-//! The entries that follow from the records, each once and in order.
+//! Derives the deduplicated, ordered timeline entries from the records.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -19,17 +19,17 @@ use crate::{AGENT_DETECTION_MS, WRITER};
 const NOTABLE_GAP_MS: i64 = 30_000;
 /// A host that records for this long after it became unreachable is running.
 const STILL_RUNNING_MS: i64 = 2000;
-/// By this much, the recorders can date the loss of a host too late.
+/// Polling can delay the recorded time of a host loss by this much.
 const POLLING_MS: i64 = 1500;
-/// A release that an acquisition follows within this time is part of one move.
+/// A role release and an acquisition within this time count as one move.
 const MOVE_MS: i64 = 30_000;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Timeline {
     pub events: Vec<Entry>,
-    /// Those that the events belong to.
+    /// The incidents that the events belong to.
     pub incidents: Vec<Incident>,
-    /// Whether the limit has left out earlier events.
+    /// Whether the limit omitted earlier events.
     pub truncated: bool,
 }
 
@@ -43,7 +43,7 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     events.extend(roles);
     events.extend(stalls.iter().map(Stall::entry));
     events.extend(actions);
-    events.extend(records.sorted.iter().enumerate().filter_map(|(place, record)| from_record(place, record)));
+    events.extend(records.sorted.iter().enumerate().filter_map(|(index, record)| from_record(index, record)));
     events.sort_by_key(|entry| (entry.at_ms, entry.kind));
     events.iter_mut().filter(|entry| causes::affects_primary(entry)).for_each(|entry| complete(entry, records));
     let commands = causes::running_commands(&events);
@@ -63,18 +63,20 @@ pub fn timeline(records: &Records<'_>, filter: &Filter) -> Timeline {
     Timeline { events, incidents, truncated: excess > 0 }
 }
 
-/// A virtual IP moves faster than the recorders notice that its host is lost. `observed` is sorted by time.
+/// Delays a role move to the host loss that caused it: a virtual IP moves before the recorders detect the loss.
+/// `observed` is sorted by time.
 fn after_its_cause(role: Entry, observed: &[Entry], actions: &[Entry]) -> Entry {
     let later = &observed[observed.partition_point(|entry| entry.at_ms <= role.at_ms)..];
-    let mut soon = later.iter().take_while(|entry| entry.at_ms - role.at_ms <= POLLING_MS);
-    let loss = soon.find(|entry| entry.kind == Kind::HostUnreachable && entry.host.as_deref() == role.argument("from"));
+    let mut following = later.iter().take_while(|entry| entry.at_ms - role.at_ms <= POLLING_MS);
+    let loss =
+        following.find(|entry| entry.kind == Kind::HostUnreachable && entry.host.as_deref() == role.argument("from"));
     // If a command succeeded in between, it moved the role, and the host was stopped afterwards.
     let mut successes = actions.iter().filter(|action| action.note.code == "history-action-succeeded");
     let loss = loss.filter(|loss| !successes.any(|success| (role.at_ms..=loss.at_ms).contains(&success.at_ms)));
     Entry { at_ms: loss.map_or(role.at_ms, |loss| loss.at_ms), ..role }
 }
 
-/// A new primary can commit its first heartbeat before its agent records the role.
+/// Backdates a failover to the end of its outage: a new primary can commit before its agent records the role.
 fn before_its_effect(role: Entry, observed: &[Entry]) -> Entry {
     let earlier = observed[..observed.partition_point(|entry| entry.at_ms <= role.at_ms)].iter().rev();
     let mut recent = earlier.take_while(|entry| role.kind == Kind::Failover && role.at_ms - entry.at_ms <= POLLING_MS);
@@ -82,10 +84,10 @@ fn before_its_effect(role: Entry, observed: &[Entry]) -> Entry {
     Entry { at_ms: end.map_or(role.at_ms, |end| end.at_ms), ..role }
 }
 
-/// Most of a long history is members' events, and building their notes is most of the work. So only those that are shown
-/// get their arguments.
+/// Adds the deferred arguments to a note. Member events dominate a long history and their notes are expensive to build,
+/// so this is done only on demand.
 fn complete(entry: &mut Entry, records: &Records<'_>) {
-    let (component, reason) = match entry.deferred.take().map(|place| &records.sorted[place].event) {
+    let (component, reason) = match entry.deferred.take().map(|index| &records.sorted[index].event) {
         Some(Event::MemberFailed { component, reason }) => (component, reason.as_ref()),
         Some(Event::MemberRecovered { component, .. }) => (component, None),
         _ => return,
@@ -94,7 +96,7 @@ fn complete(entry: &mut Entry, records: &Records<'_>) {
     entry.note = reason.into_iter().fold(note, |note, reason| note.with_note("reason", reason));
 }
 
-fn from_record(place: usize, record: &Record) -> Option<Entry> {
+fn from_record(index: usize, record: &Record) -> Option<Entry> {
     let entry = |kind, note| Entry::new(record.at_ms, kind, note).on(&record.host);
     Some(match &record.event {
         Event::Booted => entry(Kind::HostBooted, Note::new("history-booted")),
@@ -103,12 +105,12 @@ fn from_record(place: usize, record: &Record) -> Option<Entry> {
                 Some(_) => Note::new("history-member-failed-because"),
                 None => Note::new("history-member-failed"),
             };
-            Entry { deferred: Some(place), ..entry(Kind::MemberFailed, note).of(component) }
+            Entry { deferred: Some(index), ..entry(Kind::MemberFailed, note).of(component) }
         }
         Event::MemberRecovered { component, down_ms } => {
             let note = Note::new("history-member-recovered");
             Entry {
-                deferred: Some(place),
+                deferred: Some(index),
                 ..entry(Kind::MemberRecovered, note).of(component).with_duration(Some(*down_ms))
             }
         }
@@ -185,8 +187,8 @@ fn from_roles(records: &Records<'_>) -> Vec<Entry> {
         match event {
             Event::RoleHeld(role) => drop(holders.insert(role, host)),
             Event::RoleAcquired(role) => {
-                if let Some(place) = releases.remove(role.as_str()) {
-                    entries[place].take_if(|release| at_ms - release.at_ms <= MOVE_MS);
+                if let Some(index) = releases.remove(role.as_str()) {
+                    entries[index].take_if(|release| at_ms - release.at_ms <= MOVE_MS);
                 }
                 entries.push(match holders.insert(role, host).filter(|previous| previous != host) {
                     Some(previous) => {
@@ -217,15 +219,15 @@ fn role_component(role: &str) -> String {
     }
 }
 
-/// The conditions that are open, each with its beginning unless that precedes the records.
+/// The open conditions, each with its start time unless that precedes the records.
 struct Conditions<'s, 'a> {
     spans: &'s [Span<'a>],
     entries: Vec<Entry>,
     now_ms: i64,
-    /// Whether what is found now has begun before the first record.
+    /// Whether conditions that are found now began before the first record.
     inherited: bool,
     hosts: BTreeMap<&'a str, (HostState, Option<i64>)>,
-    /// With whether it has an entry of its own.
+    /// For each outage, whether it has its own entry, and its start time.
     outages: BTreeMap<&'a str, (bool, Option<i64>)>,
     healing: BTreeMap<&'a (String, String), Option<i64>>,
 }
@@ -255,13 +257,13 @@ fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
     });
     let mut entries = open.entries;
     entries.sort_by_key(|entry| entry.at_ms);
-    // A loss and its outage are voted on separately, so the loss can come out a little later. It was first.
-    for place in 0..entries.len() {
-        let Entry { at_ms, kind: Kind::HostUnreachable, .. } = entries[place] else { continue };
-        let recent = entries[..place].iter().rev().take_while(|entry| at_ms - entry.at_ms <= POLLING_MS);
+    // A host loss and its outage are voted on separately, so the loss can get a later time. Backdate it to the outage.
+    for index in 0..entries.len() {
+        let Entry { at_ms, kind: Kind::HostUnreachable, .. } = entries[index] else { continue };
+        let recent = entries[..index].iter().rev().take_while(|entry| at_ms - entry.at_ms <= POLLING_MS);
         let outages =
             recent.take_while(|entry| entry.kind != Kind::HostReachable).filter(|it| it.kind == Kind::OutageStarted);
-        entries[place].at_ms = outages.last().map_or(at_ms, |outage| outage.at_ms);
+        entries[index].at_ms = outages.last().map_or(at_ms, |outage| outage.at_ms);
     }
     entries.sort_by_key(|entry| entry.at_ms);
     entries
@@ -293,7 +295,7 @@ impl<'a> Conditions<'_, 'a> {
                     let removals = views.all().filter(|view| view.hosts.get(host) == Some(&state));
                     let at_ms = removals.filter_map(|view| view.removed_ms).min().unwrap_or(now_ms);
                     let at_ms = at_ms.max(since_ms.unwrap_or(at_ms));
-                    // Each recorder reports it when it gets to it.
+                    // The recorders report the same removal at different times.
                     let is_removal = |it: &&Entry| it.kind == Kind::HostRemoved && it.host.as_deref() == Some(host);
                     if self.entries.iter().rfind(is_removal).is_none_or(|it| (at_ms - it.at_ms).abs() > NOTABLE_GAP_MS)
                     {
@@ -326,7 +328,7 @@ impl<'a> Conditions<'_, 'a> {
     }
 
     /// A recorder that is lost before it confirms a stopped agent votes against the others until its last view ends.
-    /// Returns since when the remaining recorders have agreed, if that is recent.
+    /// Returns the time since which the remaining recorders have agreed, if that is recent.
     fn first_missed_poll_ms(&self, views: &Views<'a>, host: &str) -> Option<i64> {
         let earlier = &self.spans[..self.spans.partition_point(|span| span.from_ms <= self.now_ms)];
         let starts = views.spans.keys().filter_map(|recorder| {
@@ -363,15 +365,16 @@ impl<'a> Conditions<'_, 'a> {
                 }
                 (false, None) => {
                     // A capability is down whenever one of its services is, and that entry is more precise.
-                    let is_part = |other: &str| other.split_once('/').is_some_and(|(whole, _)| whole == subject);
-                    let listed = !subjects.iter().any(|(other, works)| !works && is_part(other));
+                    let is_part =
+                        |other: &str| other.split_once('/').is_some_and(|(capability, _)| capability == subject);
+                    let has_entry = !subjects.iter().any(|(other, works)| !works && is_part(other));
                     let started = entry(Kind::OutageStarted, Note::new("history-outage-started"));
-                    let since_ms = if listed { self.begin(started) } else { None };
-                    self.outages.insert(subject, (listed, since_ms));
+                    let since_ms = if has_entry { self.begin(started) } else { None };
+                    self.outages.insert(subject, (has_entry, since_ms));
                 }
-                (true, Some((listed, since_ms))) => {
+                (true, Some((has_entry, since_ms))) => {
                     self.outages.remove(subject);
-                    if listed {
+                    if has_entry {
                         self.end(entry(Kind::OutageEnded, Note::new("history-outage-ended")), since_ms);
                     }
                 }
@@ -383,8 +386,8 @@ impl<'a> Conditions<'_, 'a> {
     /// Removes an entry like `end` that was added just now, so that its outage continues.
     fn take_recent_end(&mut self, end: &Entry) -> Option<Entry> {
         let mut recent = self.entries.iter().enumerate().rev().take_while(|(_, it)| end.at_ms - it.at_ms < MERGE_MS);
-        let (place, _) = recent.find(|(_, it)| it.note == end.note)?;
-        Some(self.entries.remove(place))
+        let (index, _) = recent.find(|(_, it)| it.note == end.note)?;
+        Some(self.entries.remove(index))
     }
 
     fn update_healing(&mut self, views: &Views<'a>) {

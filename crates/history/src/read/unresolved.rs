@@ -1,4 +1,4 @@
-//! The failures that a timeline begins and does not end.
+//! The failures that are still open at the end of a timeline.
 
 use std::collections::BTreeMap;
 

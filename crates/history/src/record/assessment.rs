@@ -15,10 +15,10 @@ use crate::{COMMITS_BLOCKED, FAILOVER_PAUSED, WRITER};
 
 #[derive(Clone, Copy)]
 pub struct Evidence<'a> {
-    /// Of the hosts that the recorder reaches.
+    /// The snapshots of the hosts that the recorder can reach.
     pub snapshots: &'a BTreeMap<HostName, Arc<Snapshot>>,
-    /// Hosts without a snapshot whose agent is stopped or starting. A host that accepts a connection and then stays
-    /// silent is not among them, because it may be paused.
+    /// Hosts without a snapshot whose agent is stopped or starting. A host that accepts a connection but does not
+    /// respond is excluded, because it may be paused.
     pub agentless: &'a BTreeSet<HostName>,
     /// The results of the recorder's own [`client_probes`].
     pub as_client: &'a [ProbeReport],
@@ -55,7 +55,7 @@ pub fn client_probes(cluster: &Cluster, recorder: &str) -> Vec<Probe> {
     components::published(cluster).into_iter().map(|port| port.probe).filter(|probe| allowed.contains(probe)).collect()
 }
 
-/// `previous` is the revision before an unfinished change. What still works by it is not down.
+/// `previous` is the revision before an unfinished change. A capability or service that works under it is not down.
 pub fn assess(cluster: &Cluster, previous: Option<&Cluster>, evidence: Evidence<'_>) -> Assessment {
     let mut assessment = assess_revision(cluster, evidence);
     if let Some(previous) = previous.filter(|_| assessment.subjects.values().any(|works| !works)) {
@@ -88,7 +88,7 @@ pub fn assess_started(
         started.services.retain(|service| !pending.contains(&&service.name));
         let without = assess(&started, previous, evidence).subjects;
         assessment.subjects.retain(|subject, works| {
-            // To a new recorder, a failed service looks the same. It must not outvote those that know better.
+            // A new recorder cannot tell a failed service from a pending one, and must not override older recorders.
             *works |= without.get(subject) == Some(&true) && memory.subjects.contains(subject);
             without.contains_key(subject)
         });
@@ -96,7 +96,7 @@ pub fn assess_started(
     assessment
 }
 
-/// The health that `status` would report, as far as agents can tell. `absent` says why the other hosts have no snapshot.
+/// The health that `status` would report, from the agents' snapshots. `absent` has the reason for each missing one.
 pub fn health(cluster: &Cluster, evidence: Evidence<'_>, absent: &BTreeMap<HostName, Note>) -> Health {
     let mut health = serving::health(cluster, &evidence.for_planner(), absent);
     if cluster.database_members().len() > 1 {
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn a_writer_whose_commits_are_blocked_is_an_outage_and_no_change_of_role() {
+    fn blocked_commits_are_an_outage_but_do_not_change_the_writer() {
         let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
         for blocked in [false, true] {
             let host = &cluster.hosts[0];
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stopped_kubelet_is_no_outage_of_the_control_plane() {
+    fn a_stopped_kubelet_is_not_a_control_plane_outage() {
         let cluster = model::parse(include_str!("../../../../examples/kubernetes.yaml")).unwrap();
         // The probe that fails on every host, the components that fail on node1, and the capabilities that are down.
         let cases = [
@@ -255,7 +255,7 @@ mod tests {
         assert_eq!(down_in(&file, &["node1", "node2", "node3"], "node1", true), [""; 0]);
         assert_eq!(down_in(&file, &["node2", "node3"], "node1", true), ["control", "control/job", "database"]);
 
-        // Without etcd, it serves for as long as it is active.
+        // Without etcd, the singleton serves for as long as it is active.
         let etcd = "    - { name: node4, address: 10.88.0.14, roles: [etcd], failureDomain: { rack: d } }\n";
         let (file, hosts) = (file.replace("  hosts:\n", &format!("  hosts:\n{etcd}")), ["node1", "node2", "node3"]);
         assert_eq!(down_in(&file, &hosts, "node1", true), ["coordination"]);
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn a_singleton_outlasts_its_agent_unless_its_link_is_faulty() {
+    fn a_singleton_without_its_agent_is_up_unless_its_link_is_faulty() {
         let rest = "  storage: { glusterfs: {} }\n  services: [{ name: job, role: control, run: { command: [/a], once: true } }]";
         let file = model::preset(model::Preset::ThreeNode).replace("database]", "database, storage]") + rest;
         let cluster = model::parse(&file).unwrap();
@@ -307,12 +307,12 @@ mod tests {
     }
 
     #[test]
-    fn a_service_counts_from_its_first_healthy_check() {
+    fn a_new_service_is_ignored_until_its_first_healthy_check() {
         let service = |name: &str| format!("    - {{ name: {name}, role: control, run: {{ command: [/bin/job] }} }}\n");
         let file =
             format!("{}  services:\n{}{}", model::preset(model::Preset::ThreeNode), service("old"), service("new"));
         let cluster = model::parse(&file).unwrap();
-        // The check of the new service, the subjects that have ever worked, and the verdicts on it and its capability.
+        // The new service's check, the subjects that have ever worked, and whether the service and its capability work.
         for (check, known, expected) in [
             ("fails", "control", [None, Some(true)]),
             (AWAITED, "control", [None, Some(true)]),

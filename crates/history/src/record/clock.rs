@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-/// All values are offsets from this host's uptime, which is never set. The vote of an unreachable host therefore stays
-/// valid, and a wrong clock does not win when a partition leaves it alone.
+/// All values are offsets from this host's uptime, which is never adjusted. The vote of an unreachable host therefore
+/// stays valid, and a wrong clock does not win when a partition isolates its host.
 #[derive(Debug)]
 pub struct ClusterClock {
     offset_ms: i64,
@@ -19,28 +19,28 @@ impl ClusterClock {
         uptime_ms + self.offset_ms
     }
 
-    /// Notes what a host's clock showed. This host votes too.
+    /// Records the time on a host's clock. This host votes too.
     pub fn vote(&mut self, host: &str, clock_ms: i64, uptime_ms: i64) {
         self.votes.insert(host.to_owned(), clock_ms.saturating_sub(uptime_ms));
     }
 
-    /// Follows a recorder, on a host that is none itself.
+    /// Adopts a recorder's cluster time, on a host that is not a recorder.
     pub fn adopt(&mut self, time_ms: i64, uptime_ms: i64) {
         self.offset_ms = time_ms.saturating_sub(uptime_ms);
     }
 
-    /// Moves to the median, and returns whether there are enough votes for one.
+    /// Sets the clock to the median, and returns whether there are enough votes for one.
     ///
-    /// `arbiter` is the cluster time of the first recorder with its uptime here, unless this host is the first. It
-    /// decides between two middle votes, so that all recorders choose the same.
-    pub fn settle(&mut self, hosts: &[&str], arbiter: Option<(i64, i64)>) -> bool {
+    /// `tiebreaker` is the first recorder's cluster time and the local uptime at which it was read, or `None` on that
+    /// recorder. It selects one of two middle votes, so that all recorders choose the same.
+    pub fn settle(&mut self, hosts: &[&str], tiebreaker: Option<(i64, i64)>) -> bool {
         self.votes.retain(|host, _| hosts.contains(&host.as_str()));
         let mut votes: Vec<i64> = self.votes.values().copied().collect();
         votes.sort_unstable();
         if votes.is_empty() || votes.len() < hosts.len().min(2) {
             return false;
         }
-        let preferred = arbiter.map_or(self.offset_ms, |(time_ms, uptime_ms)| time_ms.saturating_sub(uptime_ms));
+        let preferred = tiebreaker.map_or(self.offset_ms, |(time_ms, uptime_ms)| time_ms.saturating_sub(uptime_ms));
         let middle = [votes[(votes.len() - 1) / 2], votes[votes.len() / 2]];
         self.offset_ms = middle[usize::from(middle[1].abs_diff(preferred) < middle[0].abs_diff(preferred))];
         true
@@ -71,10 +71,10 @@ mod tests {
     #[test]
     fn two_hosts_agree_on_the_clock_of_the_first() {
         let mut clocks = [ClusterClock::new(0, 0), ClusterClock::new(HOUR, 0)];
-        for (clock, arbiter) in clocks.iter_mut().zip([None, Some((0, 0))]) {
+        for (clock, tiebreaker) in clocks.iter_mut().zip([None, Some((0, 0))]) {
             clock.vote("a", 0, 0);
             clock.vote("b", HOUR, 0);
-            clock.settle(&["a", "b"], arbiter);
+            clock.settle(&["a", "b"], tiebreaker);
             assert_eq!(clock.at(7), 7);
         }
     }

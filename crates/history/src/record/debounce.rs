@@ -1,4 +1,4 @@
-//! Confirms a change only after it has lasted, and dates it to its beginning.
+//! Confirms a change only after it has persisted, and backdates it to its start.
 
 #[derive(Clone, Debug)]
 pub(super) struct Debounced<T> {
@@ -19,7 +19,7 @@ impl<T: PartialEq> Debounced<T> {
     }
 
     /// If `value` has differed from the confirmed one for `hold_ms`, confirms it and returns when it began.
-    /// `began_ms` counts only when a value is first seen.
+    /// `began_ms` is used only when a value is first seen.
     pub fn update(&mut self, value: T, began_ms: i64, now_ms: i64, hold_ms: i64) -> Option<i64> {
         let earlier = self.candidate.take().filter(|candidate| candidate.value == value);
         if value == self.confirmed {

@@ -18,7 +18,7 @@ const EPISODE_MS: i64 = 5000;
 pub struct HeartbeatTracker {
     latest_ms: Option<i64>,
     stalled: bool,
-    /// The latest report of each reason.
+    /// The time of the latest report of each reason.
     blocked_ms: BTreeMap<String, i64>,
 }
 
@@ -63,9 +63,10 @@ impl HeartbeatTracker {
     }
 }
 
-/// The event that the previous agent could not record, because it ended while its host was the writer. In cluster time.
+/// The event, in cluster time, that the previous agent could not record because it exited while its host was the
+/// writer.
 ///
-/// While failover is paused, clients need no agent. One that is stopped just after the pause began still leaves a heartbeat.
+/// While failover is paused, clients need no agent, but one that stops just after the pause began leaves a heartbeat.
 pub fn interrupted(saved: Heartbeat, rebooted: bool, paused: bool) -> Option<(i64, Event)> {
     let (reason, after_ms) =
         if rebooted { (StopReason::HostDown, HALF_INTERVAL_MS) } else { (StopReason::AgentDown, saved.grace_ms) };
@@ -77,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stall_is_dated_to_its_heartbeats_however_late_it_is_observed() {
+    fn stall_timestamps_are_independent_of_the_polling_interval() {
         let commits = [1000, 2000, 4400, 9000, 10_000];
         let stopped = || Event::CommitsStopped { reason: StopReason::Stalled, after_ms: 500 };
         let expected =

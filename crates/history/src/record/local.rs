@@ -10,17 +10,17 @@ use wire::{AWAITED, Note, ProbeReport};
 use super::debounce::Debounced;
 use crate::{NETWORK, WRITER};
 
-/// Longer than two rounds of probes, so that one late probe is no event.
+/// How long a member's change must persist. Longer than two probe rounds, so that one late probe is not recorded.
 const MEMBER_HOLD_MS: i64 = 3000;
 const ROLE_HOLD_MS: i64 = 1000;
-/// A member that fails again within this time is flapping. After a few times, it must work twice as long each time, up to
-/// this time, before its recovery is recorded. Otherwise it would push everything else out of the history.
+/// A member that fails again within this time is flapping. After `TOLERATED_FLAPS`, the time that it must work before
+/// its recovery is recorded doubles with each flap, up to this limit. Otherwise it would flood the history.
 const FLAPPING_MS: i64 = 600_000;
 const TOLERATED_FLAPS: u32 = 8;
 /// A restarted agent discards an unconfirmed recovery of this age: the member may have failed again unobserved.
 const RECOVERY_EXPIRY_MS: i64 = 15_000;
 
-/// The readings whose values the rules of capabilities use. Of the others, only their presence counts.
+/// The readings whose values the capability rules use. For other readings, only their presence matters.
 const DECISIVE_READINGS: [&str; 5] = ["holds", wire::LEADS, wire::BEHIND, wire::EMPTY, wire::singleton::STANDBY];
 
 /// The latest results of an agent's probes.
@@ -76,12 +76,12 @@ impl Snapshot {
     }
 }
 
-/// What has been recorded, so that a restart of the agent neither repeats nor misses a change.
+/// The recorded state, saved so that a restart of the agent neither repeats nor misses a change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LocalMemory {
     boot: String,
-    /// The members that have ever worked, and since when each is failing.
+    /// The members that have ever worked, and the start time of each current failure.
     members: BTreeMap<String, Option<i64>>,
     /// When each unconfirmed recovery began. A rolling change often restarts the agent right after a member.
     recovering: BTreeMap<String, i64>,
@@ -91,7 +91,7 @@ pub struct LocalMemory {
 
 struct Member {
     works: Debounced<bool>,
-    /// From the first failed probe: later ones describe the restart.
+    /// The note of the first failed probe. Later notes describe the restart.
     reason: Option<Note>,
     recovered_ms: Option<i64>,
     flaps: u32,
@@ -163,7 +163,7 @@ impl LocalTracker {
         recovering.retain(|_, began_ms| (0..RECOVERY_EXPIRY_MS).contains(&(now_ms - *began_ms)));
         for (name, failed) in current {
             let works = failed.is_empty();
-            // One that has never worked is still being deployed.
+            // A member that has never worked is still being deployed.
             if !works && !self.memory.members.contains_key(name) {
                 continue;
             }
@@ -206,7 +206,7 @@ fn reason(report: &ProbeReport) -> Option<Note> {
     // A service's health check can print anything, including its secrets.
     let note = report.note.clone().filter(|_| !components::is_part(&report.component, components::SERVICE))?;
     match note.code.as_str() {
-        // Every replica says this, whether or not it works.
+        // Every replica reports this, whether or not it works.
         "agent-other-writes" => None,
         // The server's error quotes the row.
         "replication-apply-fails" => Some(note.with("error", "…")),
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lasting_failure_is_recorded_once_across_restarts_and_dated_to_its_start() {
+    fn a_failure_is_recorded_once_across_agent_restarts_and_backdated() {
         let (up, down) = (snapshot("etcd", true, false), snapshot("etcd", false, false));
         let mut tracker = LocalTracker::new(LocalMemory::default());
         assert_eq!(run(&mut tracker, 0..10, &down), [], "it is being deployed");
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn roles_are_repeated_daily_and_lost_at_boot() {
+    fn held_roles_are_recorded_daily_and_reset_at_boot() {
         let (writer, role) = (snapshot("etcd", true, true), || WRITER.to_owned());
         let mut tracker = LocalTracker::new(LocalMemory::default());
         assert!(!tracker.note_boot("one"));

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-/// The subjects and hosts that have ever worked. The rest is still being deployed.
+/// The capabilities, services and hosts that have ever worked. All others are still being deployed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ObserverMemory {

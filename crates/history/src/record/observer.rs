@@ -12,9 +12,9 @@ use crate::AGENT_DETECTION_MS;
 
 /// A shorter change is not recorded.
 const HOLD_MS: i64 = 1000;
-/// Writes in flight make a copy lag for a moment.
+/// Longer than `HOLD_MS`, because writes in flight make a replica lag briefly.
 const HEALING_HOLD_MS: i64 = 5000;
-/// An outage that is detected this soon after a host fell silent began with that: leases and timeouts hide it at first.
+/// An outage detected this soon after a host stopped responding is backdated to then: leases and timeouts delay it.
 const DETECTION_MS: i64 = 4000;
 /// Two rounds that are further apart mean that the recorder was suspended, or that cluster time was corrected.
 const MAX_STEP_MS: u64 = 5000;
@@ -24,7 +24,7 @@ const MAX_STEP_MS: u64 = 5000;
 pub struct Contact {
     /// `Reachable`, `Unreachable` or `Unresponsive`.
     pub state: HostState,
-    /// Since when it has not answered. An agent that is restarting is silent, but still counts as reachable.
+    /// The time of the first missed poll. A restarting agent does not respond, but still counts as reachable.
     pub silent_since_ms: Option<i64>,
 }
 
@@ -43,7 +43,7 @@ pub struct Round<'a> {
 enum Change {
     Host(String, HostState),
     Removed(String, i64),
-    /// `None`: it is no longer in the cluster file.
+    /// `None` if the capability or service is no longer in the cluster file.
     Subject(String, Option<bool>),
     Healing((String, String), bool),
     Maintenance(BTreeSet<String>),
@@ -51,7 +51,7 @@ enum Change {
 
 pub struct Observer {
     pub memory: ObserverMemory,
-    /// The time of the latest round, which may be of an earlier process.
+    /// The time of the latest round, which may be from an earlier process.
     pub until_ms: Option<i64>,
     /// The latest view with its time; `None` while not observing.
     recorded: Option<(i64, View)>,
@@ -60,7 +60,7 @@ pub struct Observer {
     hosts: BTreeMap<String, Debounced<HostState>>,
     subjects: BTreeMap<String, Debounced<bool>>,
     healing: BTreeMap<(String, String), Debounced<bool>>,
-    /// When the latest host that is confirmed as unreachable fell silent.
+    /// When the latest host that is confirmed as unreachable stopped responding.
     loss_ms: Option<i64>,
     /// The end of each subject's latest interruption that was too short to be confirmed.
     blips: BTreeMap<String, i64>,
@@ -73,8 +73,8 @@ impl Observer {
         Self { memory, until_ms, recorded: None, recent, hosts, subjects, healing, loss_ms: None, blips, writers }
     }
 
-    /// Tells a new recorder the hosts of the previous revision. Without that, it would not report their removal, and its
-    /// silence about a lost host would count as a vote that this host is reachable.
+    /// Gives a new recorder the hosts of the previous revision. Otherwise it would not report their removal, and
+    /// omitting a lost host from its view would count as a vote that the host is reachable.
     pub fn inherit(&mut self, hosts: impl Iterator<Item = String>) {
         if self.memory.hosts.is_empty() {
             self.memory.hosts.extend(hosts);
@@ -179,8 +179,8 @@ impl Observer {
         let mut changes: Vec<_> = removed.map(|subject| (now_ms, Change::Subject(subject.clone(), None))).collect();
         self.subjects.retain(|subject, _| current.contains_key(subject));
         self.memory.subjects.retain(|subject| current.contains_key(subject));
-        let silences = round.contacts.values().filter_map(|contact| contact.silent_since_ms);
-        let cause_ms = silences.filter(|since_ms| now_ms - since_ms <= DETECTION_MS).max();
+        let missed_polls = round.contacts.values().filter_map(|contact| contact.silent_since_ms);
+        let cause_ms = missed_polls.filter(|since_ms| now_ms - since_ms <= DETECTION_MS).max();
         for (subject, &works) in current {
             if !self.memory.subjects.contains(subject) {
                 if !works {
@@ -190,7 +190,7 @@ impl Observer {
             }
             let began_ms = cause_ms.filter(|_| !works).unwrap_or(now_ms);
             let at_ms = track(&mut self.subjects, subject, works, began_ms, now_ms);
-            // The loss is accounted for.
+            // This outage accounts for the host loss, so `short_outages` must not add another.
             self.loss_ms.take_if(|_| at_ms.is_some() && !works);
             changes.extend(at_ms.map(|at_ms| (at_ms, Change::Subject(subject.clone(), Some(works)))));
         }

@@ -8,9 +8,8 @@ use std::path::Path;
 use host_system::mounts::unmounted;
 use wire::Note;
 
-/// Why the directory is unusable, if it is. `root` is the cluster's subdirectory, and `known` means that it was used
-/// before.
-pub(crate) fn absent(root: &Path, known: bool) -> Option<Note> {
+/// Why the directory is unusable, if it is. `root` is the cluster's subdirectory.
+pub(crate) fn absent(root: &Path, was_used_before: bool) -> Option<Note> {
     let directory = root.parent()?;
     // This access triggers an automount.
     let missing = is_missing(directory);
@@ -21,8 +20,8 @@ pub(crate) fn absent(root: &Path, known: bool) -> Option<Note> {
     if missing {
         return note("backup-directory-gone");
     }
-    let other = known && is_missing(root);
-    note("backup-directory-other").filter(|_| other).map(|n| n.with("root", root.display()))
+    let is_different = was_used_before && is_missing(root);
+    note("backup-directory-other").filter(|_| is_different).map(|n| n.with("root", root.display()))
 }
 
 fn is_missing(path: &Path) -> bool {
@@ -37,7 +36,7 @@ mod tests {
     fn a_missing_directory_that_was_used_before_is_reported() {
         let base = std::env::temp_dir().join(format!("quorate-absent-{}", std::process::id()));
         let root = base.join("demo");
-        let code = |known| absent(&root, known).map(|n| n.code);
+        let code = |was_used_before| absent(&root, was_used_before).map(|n| n.code);
         assert_eq!(code(false).as_deref(), Some("backup-directory-gone"));
         fs::create_dir_all(&base).unwrap();
         assert_eq!((code(false), code(true).as_deref()), (None, Some("backup-directory-other")));

@@ -15,8 +15,8 @@ const PARTIAL: &str = ".partial-";
 
 pub struct Directory {
     root: PathBuf,
-    /// It was used before, so an empty directory at this path is a different one.
-    known: bool,
+    /// The target was used before, so an empty directory means that the share is not mounted.
+    was_used_before: bool,
 }
 
 fn partial(path: &Path) -> PathBuf {
@@ -24,13 +24,12 @@ fn partial(path: &Path) -> PathBuf {
 }
 
 impl Directory {
-    pub fn new(root: PathBuf, known: bool) -> Self {
-        Self { root, known }
+    pub fn new(root: PathBuf, was_used_before: bool) -> Self {
+        Self { root, was_used_before }
     }
 
-    /// Why it is currently unusable.
     pub fn absent(&self) -> Option<Note> {
-        absent(&self.root, self.known)
+        absent(&self.root, self.was_used_before)
     }
 
     fn require_present(&self) -> io::Result<()> {
@@ -45,8 +44,8 @@ impl Directory {
         // An unmounted target must not be reported as having no backups.
         self.require_present()?;
         let mut names = Vec::new();
-        let mut open = vec![self.root.join(prefix.trim_end_matches('/'))];
-        while let Some(directory) = open.pop() {
+        let mut pending = vec![self.root.join(prefix.trim_end_matches('/'))];
+        while let Some(directory) = pending.pop() {
             let entries = match fs::read_dir(&directory) {
                 Err(e) if e.kind() == ErrorKind::NotFound => continue,
                 entries => entries?,
@@ -55,7 +54,7 @@ impl Directory {
                 let path = entry?.path();
                 let hidden = path.file_name().is_some_and(|n| n.to_string_lossy().starts_with('.'));
                 if path.is_dir() {
-                    open.push(path);
+                    pending.push(path);
                 } else if !hidden && let Ok(name) = path.strip_prefix(&self.root) {
                     names.push(name.to_string_lossy().into_owned());
                 }
@@ -158,7 +157,7 @@ mod tests {
         directory.remove("base/one.age").unwrap();
         directory.remove("base/one.age").unwrap();
         fs::remove_dir_all(&root).unwrap();
-        // A share that is not mounted is not an empty one.
+        // An unmounted share must not look empty.
         assert!(directory.list("base/").is_err() && directory.write("base/two.age").is_err());
     }
 }

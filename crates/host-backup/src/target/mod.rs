@@ -17,7 +17,7 @@ pub(crate) use absent::absent;
 
 /// An object that is being written. Dropped before [`Object::finish`], it leaves nothing behind.
 pub(super) trait Object: Write {
-    /// Makes it appear under its name.
+    /// Publishes the object under its name.
     fn finish(self: Box<Self>) -> std::io::Result<()>;
 }
 
@@ -27,13 +27,17 @@ pub(super) enum Target {
 }
 
 impl Target {
-    /// `place`: the directory that this host used last.
-    pub fn open(config: &BackupConfig, credentials: &Credentials, place: Option<&Path>) -> Result<Self, Error> {
+    /// `last_directory` is the directory that this host used last.
+    pub fn open(
+        config: &BackupConfig,
+        credentials: &Credentials,
+        last_directory: Option<&Path>,
+    ) -> Result<Self, Error> {
         Ok(match &config.target {
             BackupTarget::Directory { path } => {
                 let root = path.join(&config.cluster);
-                let known = place == Some(&root);
-                Self::Directory(directory::Directory::new(root, known))
+                let was_used_before = last_directory == Some(&root);
+                Self::Directory(directory::Directory::new(root, was_used_before))
             }
             BackupTarget::S3 { endpoint, bucket, prefix, region, proxy } => {
                 let prefix = if prefix.is_empty() { String::new() } else { format!("{prefix}/") };
@@ -69,9 +73,9 @@ impl Target {
     }
 
     /// A small object's content.
-    pub fn get(&self, name: &str, longest: u64) -> Result<Vec<u8>, Error> {
+    pub fn get(&self, name: &str, max_bytes: u64) -> Result<Vec<u8>, Error> {
         let mut bytes = Vec::new();
-        self.read(name)?.take(longest).read_to_end(&mut bytes).map_err(|e| self.failed(&e))?;
+        self.read(name)?.take(max_bytes).read_to_end(&mut bytes).map_err(|e| self.failed(&e))?;
         Ok(bytes)
     }
 
@@ -99,22 +103,22 @@ impl Target {
 
     /// Aborts this host's old unfinished uploads.
     pub fn abort_stale_uploads(&self, host: &str, now_s: i64) {
-        let own = |name: &str| {
+        let is_own = |name: &str| {
             BackupName::from_object_name(name).is_some_and(|(backup, _)| backup.host == host)
                 || Binlog::from_object_name(name).is_some_and(|log| log.host == host)
                 || backup::files::parse_object_name(name).is_some_and(|(files, _)| files.host == host)
         };
         let outcome = match self {
             Self::Directory(_) => Ok(()),
-            Self::S3(s) => s.abort_stale_uploads(&own, now_s),
+            Self::S3(s) => s.abort_stale_uploads(&is_own, now_s),
         };
-        // They cost money, not data, and not every access key may list them.
+        // Only warn: stale uploads cost money but lose no data, and not every access key may list them.
         if let Err(error) = outcome {
             tracing::warn!(%error, "cannot check for interrupted uploads");
         }
     }
 
-    /// Whether it is lost together with this host's system or database.
+    /// Whether the target is on this host's root or database disk, and would be lost with it.
     pub fn own_disk(&self) -> bool {
         match self {
             Self::Directory(d) => host_system::disk::is_on_root_or_database_disk(d.root()),
@@ -130,7 +134,7 @@ impl Target {
         }
     }
 
-    /// The directory, once there is one.
+    /// The directory of a directory target, if it exists and is usable.
     pub fn place(&self) -> Option<PathBuf> {
         match self {
             Self::Directory(d) => Some(d.root().to_owned()).filter(|root| root.is_dir() && d.absent().is_none()),

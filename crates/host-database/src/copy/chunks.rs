@@ -11,7 +11,7 @@ use crate::mariadb::{Session, SessionError};
 /// A row count and a checksum.
 pub(super) type Sum = (u64, u128);
 
-/// The default is the whole table.
+/// A key range. The default is the whole table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Range {
     after: Option<Key>,

@@ -8,7 +8,8 @@ use crate::mariadb::columns::{Column, Origin};
 use crate::mariadb::zoned::ZonedTable;
 use crate::mariadb::{Session, SessionError};
 
-/// Larger transactions delay all commits in Galera and with a synchronous replica. A larger row has its own.
+/// Larger transactions delay all commits in Galera and with a synchronous replica. A larger row gets its own
+/// transaction.
 pub(super) const TRANSACTION_BYTES: usize = 4 << 20;
 /// One changed row makes the cutover copy a whole chunk.
 const MAX_CHUNK_ROWS: u64 = 10_000;
@@ -18,11 +19,11 @@ pub(super) enum Kind {
     Table,
     /// Has one row, which a load overwrites.
     Sequence,
-    /// Its history is copied too.
+    /// A system-versioned table, whose history is copied too.
     Versioned,
 }
 
-/// Both tables have the same compared columns and the same key columns.
+/// A source table and its copy, with the same compared columns and key columns.
 pub(super) struct Definition {
     pub source: Table,
     pub target: Table,
@@ -32,7 +33,7 @@ pub(super) struct Definition {
     /// Stored generated columns that may differ. They are not among the compared columns.
     pub tolerated: Vec<Column>,
     pub zoned: Option<ZonedTable>,
-    /// An estimate.
+    /// The estimated average size of a row.
     pub row_bytes: u64,
 }
 
@@ -113,7 +114,7 @@ impl Definition {
         (TRANSACTION_BYTES as u64 / self.row_bytes).clamp(1, MAX_CHUNK_ROWS)
     }
 
-    /// Whether all servers sort the key alike.
+    /// Whether all servers sort the key in the same order.
     pub fn has_integer_key(&self) -> bool {
         self.source.key.iter().all(Column::is_integer)
     }
@@ -171,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_that_would_lose_or_reinterpret_values_is_refused() {
+    fn mismatched_columns_and_transaction_versioning_are_refused() {
         let text = |name, charset| vec![column(name, "text", Some(charset), Origin::Written)];
         let by_transaction = || vec![column("e", "bigint", None, Origin::RowEnd)];
         for (source, target, expected) in [

@@ -21,12 +21,12 @@ pub enum Fault {
     ColumnsDiffer,
     /// The table's history refers to the source's transaction IDs.
     TransactionHistory,
-    /// The first warning of the inserts may explain it.
+    /// `warning` is the first warning of the inserts, which may explain the difference.
     ValuesDiffer {
         columns: Vec<String>,
         warning: Option<String>,
     },
-    /// The chunks hold `rows` rows, but a table has another number.
+    /// The chunks cover `rows` rows, but the source or the target has a different row count.
     Uncovered {
         rows: u64,
         source: u64,
@@ -37,7 +37,7 @@ pub enum Fault {
 }
 
 impl CopyError {
-    /// Names the table if the target rejected a statement.
+    /// Attributes the error to the table if the target rejected a statement.
     pub(super) fn target(table: &TableId, error: SessionError) -> Self {
         match error {
             SessionError::Refused(why) => Self::Table(table.clone(), Fault::Rejected(why)),

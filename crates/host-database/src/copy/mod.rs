@@ -41,7 +41,7 @@ pub trait Monitor: Sync {
     fn advance(&self, tables: u64, bytes: u64);
 }
 
-/// What happens to a row that the target would not have accepted or computed in this form.
+/// How to handle a row that the target would reject, or whose generated columns it computes differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Policy {
     /// The copy fails, so that the operator can correct the source.
@@ -98,9 +98,9 @@ fn run(workers: &mut [Worker<'_>], pairs: &[Pair]) -> Result<Report, CopyError> 
     tables.sort_by_key(|table| Reverse(table.pair.data_bytes));
 
     // Threads take separate tables as long as there are any, and then share the unfinished ones.
-    let helpers = workers.len().saturating_sub(1);
-    let turns = tables.iter().chain(tables.iter().flat_map(|table| repeat_n(table, helpers)));
-    let outdated = in_parallel(workers, turns, |worker, table| Ok((table, table.scan(worker)?)))?;
+    let extra_workers = workers.len().saturating_sub(1);
+    let scan_queue = tables.iter().chain(tables.iter().flat_map(|table| repeat_n(table, extra_workers)));
+    let outdated = in_parallel(workers, scan_queue, |worker, table| Ok((table, table.scan(worker)?)))?;
     let outdated: Vec<_> = outdated.into_iter().filter(|(_, chunks)| !chunks.is_empty()).collect();
 
     // All deletions come first, because a value of a unique key may have moved to another chunk.

@@ -25,7 +25,7 @@ pub(super) struct TableSync<'p> {
 
 #[derive(Default)]
 struct State {
-    /// As they were before any change.
+    /// The scanned chunks, with their checksums from before any change.
     chunks: Vec<Chunk>,
     compare_time: Duration,
     reported_bytes: u64,

@@ -10,7 +10,7 @@ use crate::agent;
 use crate::galera::writer;
 use crate::mariadb::{SOCKET, Session, SessionError};
 
-/// The largest statement that a server accepts.
+/// The upper limit of `max_allowed_packet`.
 pub const PACKET: usize = 1 << 30;
 pub const NOT_WRITER: &str = "import-job-not-writer";
 const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
@@ -51,7 +51,7 @@ impl Target {
 
     /// A [`Self::writer`] for long and large statements.
     pub fn open(&self) -> Result<Session, Error> {
-        let _turn = PACKET_LIMIT_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+        let _guard = PACKET_LIMIT_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
         let mut admin = self.writer()?;
         // A session's limit is the global one at the time of its login.
         let configured: usize = admin.first("SELECT @@GLOBAL.max_allowed_packet")?.unwrap_or(PACKET);
@@ -73,8 +73,8 @@ impl Target {
         session.writable()
     }
 
-    fn connect(&self, limit: Duration) -> Result<Session, Error> {
-        let mut session = Session::open_with_packet(&self.socket, limit, PACKET)?;
+    fn connect(&self, timeout: Duration) -> Result<Session, Error> {
+        let mut session = Session::open_with_packet(&self.socket, timeout, PACKET)?;
         session.change(SETTINGS)?;
         Ok(session)
     }

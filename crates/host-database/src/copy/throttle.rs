@@ -18,7 +18,7 @@ const MAX_LAG_MS: u64 = 5_000;
 const MAX_WAIT: Duration = Duration::from_secs(60);
 const IGNORED_FOR: Duration = Duration::from_secs(60);
 
-/// The agent of each replica, and when to query it next. There are none in other database modes.
+/// The agent of each replica, and when to query it next. Empty unless the database uses replication.
 pub(super) struct Throttle(Mutex<Vec<(SocketAddr, Instant)>>);
 
 impl Throttle {

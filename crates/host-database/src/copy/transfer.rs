@@ -18,11 +18,10 @@ use crate::mariadb::{Session, SessionError};
 const BINARY: &str = "SET character_set_client = binary, character_set_connection = binary";
 const TEXT: &str = "SET NAMES utf8mb4";
 const INSERT_HISTORY: &str = "SET SESSION system_versioning_insert_history = 1";
-/// The server's largest timestamp.
 const END_OF_TIME: &str = "IFNULL(FROM_UNIXTIME(4294967295.999999), FROM_UNIXTIME(2147483647.999999))";
 
 /// Returns the first warning. The target is not in strict mode, which would reject an ENUM's error value, so only the
-/// comparison tells whether a warning matters.
+/// comparison shows whether a warning matters.
 pub(super) fn transfer(
     worker: &mut Worker<'_>,
     id: &TableId,
@@ -83,12 +82,12 @@ fn first_warning(target: &mut Session) -> Result<Option<String>, SessionError> {
     Ok(warning.map(|(_, code, text)| format!("{code} {}", String::from_utf8_lossy(&text))))
 }
 
-/// Its parameters are the texts of [`Column::exact_value`].
+/// The statement's parameters are the results of [`Column::exact_value`].
 fn insert_statement(table: &str, names: &str, columns: &[Column]) -> String {
     let parameter = |column: &Column| match column.data_type.as_str() {
         _ if column.origin == Origin::RowEnd => format!("IFNULL(?, {END_OF_TIME})"),
         "bit" | "enum" | "set" => "CAST(? AS UNSIGNED)".to_owned(),
-        // These types would take a binary string for their packed form.
+        // These types would interpret a binary string as their packed form.
         "uuid" | "inet4" | "inet6" => "CONVERT(? USING ascii)".to_owned(),
         _ => "?".to_owned(),
     };

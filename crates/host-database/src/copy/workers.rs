@@ -1,4 +1,4 @@
-//! The threads of a synchronization, each with one session on either server.
+//! The threads of a synchronization, each with one session on each server.
 
 use std::panic::resume_unwind;
 use std::sync::Mutex;
@@ -27,7 +27,7 @@ pub(super) struct Shared<'a> {
     monitor: &'a dyn Monitor,
     pub policy: Policy,
     throttle: Throttle,
-    /// The first one, which stops the other threads.
+    /// The first error, which stops the other threads.
     failure: Mutex<Option<CopyError>>,
 }
 

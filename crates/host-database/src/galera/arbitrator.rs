@@ -8,7 +8,7 @@ use host_system::probes::unit;
 use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
 use wire::Note;
 
-/// What a member reports about the arbitrator.
+/// The arbitrator's state as one member reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum MemberView {
     /// The member is not in a primary component, or did not respond.
@@ -18,37 +18,37 @@ enum MemberView {
     WithArbitrator,
 }
 
-pub fn probe_arbitrator(name: &str, agents: &[SocketAddr]) -> ProbeResult {
-    let (answer, answers) = mpsc::channel();
+pub fn probe_arbitrator(unit_name: &str, agents: &[SocketAddr]) -> ProbeResult {
+    let (sender, receiver) = mpsc::channel();
     for agent in agents.iter().copied() {
-        let answer = answer.clone();
+        let sender = sender.clone();
         // If the thread cannot be spawned, the member counts as unresponsive.
         let _ = thread::Builder::new().name("ask".to_owned()).spawn(move || {
-            let _ = answer.send(http::metrics(agent).as_deref().map_or(MemberView::NoPrimary, parse_view));
+            let _ = sender.send(http::metrics(agent).as_deref().map_or(MemberView::NoPrimary, parse_view));
         });
     }
-    drop(answer);
-    let mut seen = unit::active(name);
-    if !seen.ok {
-        return seen;
+    drop(sender);
+    let mut result = unit::active(unit_name);
+    if !result.ok {
+        return result;
     }
     let mut views = Vec::new();
     // One member that sees the arbitrator is enough. The others may be down, and would delay the probe.
-    while let Ok(view) = answers.recv_timeout(PROBE_TIMEOUT) {
+    while let Ok(view) = receiver.recv_timeout(PROBE_TIMEOUT) {
         views.push(view);
         if view == MemberView::WithArbitrator {
             break;
         }
     }
     match combine_views(&views) {
-        MemberView::WithArbitrator => seen,
+        MemberView::WithArbitrator => result,
         MemberView::WithoutArbitrator => {
-            seen.note = Some(Note::new("arbitrator-not-counted"));
-            ProbeResult { ok: false, ..seen }
+            result.note = Some(Note::new("arbitrator-not-counted"));
+            ProbeResult { ok: false, ..result }
         }
         MemberView::NoPrimary => {
-            seen.note = Some(Note::new("arbitrator-no-group"));
-            ProbeResult { ok: false, ..seen }
+            result.note = Some(Note::new("arbitrator-no-group"));
+            ProbeResult { ok: false, ..result }
         }
     }
 }
@@ -62,11 +62,11 @@ fn combine_views(views: &[MemberView]) -> MemberView {
 
 fn parse_view(metrics: &str) -> MemberView {
     let value = |name: &str| {
-        let of = |line: &str| {
+        let parse_line = |line: &str| {
             let rest = line.strip_prefix(name).filter(|rest| rest.starts_with(['{', ' ']))?;
             rest.rsplit(' ').next()?.parse::<u64>().ok()
         };
-        metrics.lines().find_map(of)
+        metrics.lines().find_map(parse_line)
     };
     match (value("quorate_galera_primary"), value("quorate_galera_arbitrators")) {
         (Some(1), Some(1..)) => MemberView::WithArbitrator,

@@ -12,7 +12,7 @@ use wire::{AGENT_PORT, Note};
 use crate::agent;
 use crate::mariadb::UNIT;
 
-/// The end and the length of the last delay.
+/// Stores the end time and the duration of the last delay.
 const PATH: &str = "/run/quorate/galera-backoff.json";
 /// Galera's suspect timeout. A server that reconnects before its former process is evicted causes a second pause.
 const SUSPECT_TIMEOUT: Duration = Duration::from_secs(4);

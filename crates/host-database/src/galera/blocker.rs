@@ -8,7 +8,7 @@ use super::{Membership, Status, writability};
 use crate::mariadb::{Session, blocker};
 
 const CHANGES_SCHEMA: &str = "TIME >= 2 AND INFO RLIKE '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|TRUNCATE)'";
-/// Between the two samples that show whether a write set is being sent.
+/// The time between the two samples that show whether a write set is being sent.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(200);
 
 pub struct Blocker {
@@ -18,9 +18,9 @@ pub struct Blocker {
 }
 
 impl Blocker {
-    /// Needs `PROCESS`.
+    /// Needs the `PROCESS` privilege.
     pub fn find(session: &mut Session) -> Option<Self> {
-        // The role moves as soon as the heartbeat is overdue, which aborts that transaction.
+        // The writer role moves as soon as the heartbeat is overdue, which aborts that transaction.
         if let Ok(Some(note)) = blocker::writer_row_holder(session) {
             return Some(Self { note, blocks_cluster: false });
         }
@@ -30,7 +30,7 @@ impl Blocker {
         if let Ok(Some(note)) = blocker::lock_holder(session, "galera-locked-by") {
             return Some(Self { note, blocks_cluster: false });
         }
-        // A desynced member delays no other, as in a rolling schema upgrade.
+        // A desynced member does not delay the other members, as in a rolling schema upgrade.
         Status::read(session).ok().filter(|status| status.membership == Membership::Synced)?;
         let note = blocker::statement(session, CHANGES_SCHEMA).ok()?.or_else(|| large_commit(session))?;
         Some(Self { note, blocks_cluster: true })

@@ -1,9 +1,9 @@
-//! Seeding a new Galera cluster without a first node and without copying any state.
+//! Seeds a new Galera cluster without a first node and without copying any state.
 //!
 //! Before its first start, every member gets the cluster's identity (`grastate.dat`, position 0) and the full list of
 //! members (`gvwstate.dat`). Galera's primary-component recovery then forms the cluster only when *all* listed members
-//! are connected: a missing host means waiting, never a second cluster. All members start from the pristine data
-//! directory of the same package, so there is nothing to transfer.
+//! are connected: if a host is missing, the members wait and never form a second cluster. All members start from the
+//! pristine data directory of the same package, so there is nothing to transfer.
 
 use std::fs;
 use std::path::Path;
@@ -38,8 +38,9 @@ pub fn lead() -> Result<(), Error> {
     store::replace_with(&path, with_safe_to_bootstrap(&text).as_bytes(), 0o660, |f| set_owner(f, "mysql", "mysql"))
 }
 
-/// Like [`lead`], but with a new cluster identity. With the old one, new writes would reuse sequence numbers that other
-/// members have for different writes. Such a member would receive only later writes, and be synced with different rows.
+/// Like [`set_safe_to_bootstrap`], but with a new cluster identity. With the old one, new writes would reuse sequence
+/// numbers that other members have for different writes. Such a member would receive only later writes, and be synced
+/// with different rows.
 pub fn reset_cluster_identity() -> Result<(), Error> {
     const RANDOM_UUID: &str = "/proc/sys/kernel/random/uuid";
     PositionLock::of_host().wait();
@@ -99,7 +100,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
             return Err(Error::Noted(Note::new("galera-already-formed").with("host", member)));
         }
     }
-    let Some(own) = seed.members.get(member) else {
+    let Some(own_uuid) = seed.members.get(member) else {
         return Err(Error::Damaged(format!("the Galera bootstrap state does not list {member}")));
     };
     crate::mariadb::initialize_if_empty()?;
@@ -107,10 +108,11 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
     for name in ["galera.cache", "gvwstate.dat", "grastate.dat"] {
         let _ = fs::remove_file(data.join(name));
     }
-    let views: Vec<String> =
+    let member_lines: Vec<String> =
         members.iter().filter_map(|m| seed.members.get(m)).map(|uuid| format!("member: {uuid} 0\n")).collect();
     let first = members.iter().filter_map(|m| seed.members.get(m)).min().map_or("", String::as_str);
-    let view = format!("my_uuid: {own}\n#vwbeg\nview_id: 3 {first} 1\nbootstrap: 0\n{}#vwend\n", views.concat());
+    let view =
+        format!("my_uuid: {own_uuid}\n#vwbeg\nview_id: 3 {first} 1\nbootstrap: 0\n{}#vwend\n", member_lines.concat());
     let state = saved_state(&seed.cluster, false);
     for (name, content) in [("gvwstate.dat", view), ("grastate.dat", state)] {
         store::replace_with(&data.join(name), content.as_bytes(), 0o660, |f| set_owner(f, "mysql", "mysql"))?;

@@ -15,7 +15,7 @@ use crate::mariadb::DATA;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum Outcome {
-    /// A majority of the members has this member's rows, and so has the writer.
+    /// A majority of the members has this member's rows, and so does the writer.
     Identical,
     Skipped,
     /// The members differ, and no version has a majority, or the majority contradicts the writer.
@@ -29,7 +29,8 @@ pub(super) fn is_majority(count: usize, members: usize) -> bool {
     2 * count > members
 }
 
-/// Evaluates the first checksum, which is this member's. `writer` is the index of the writer's, if it takes part.
+/// Evaluates the first checksum, which is this member's. `writer` is the index of the writer's checksum, if there is
+/// one.
 pub(super) fn vote<T: PartialEq>(checksums: &[T], members: usize, writer: Option<usize>) -> Outcome {
     let wins = |checksum: &T| is_majority(checksums.iter().filter(|other| *other == checksum).count(), members);
     match checksums.iter().position(wins) {
@@ -53,7 +54,7 @@ impl Divergence {
         json_file::read(path()).unwrap_or_default()
     }
 
-    /// Reads the record anew for each change: a state transfer or a concurrent comparison may have replaced it.
+    /// Reads the record again for each change: a state transfer or a concurrent comparison may have replaced it.
     pub(super) fn update<T>(change: impl FnOnce(&mut Self) -> T) -> Result<T, Error> {
         let before = Self::read();
         let mut after = before.clone();
@@ -64,22 +65,22 @@ impl Divergence {
         Ok(result)
     }
 
-    /// Only agreement with a majority lifts a verdict. A peer that stops voting does not.
+    /// Only agreement with a majority clears a recorded difference. A peer that stops voting does not clear it.
     ///
     /// Clients have seen the writer's rows, and all appliers can make the same mistake. A majority therefore only disputes
     /// those rows, even after a failover. Returns the outcome with that correction.
     pub(super) fn record(&mut self, table: &str, outcome: Outcome, is_writer: bool) -> Outcome {
-        let known = self.tables.remove(table);
+        let previous = self.tables.remove(table);
         if outcome == Outcome::Identical {
             self.served.remove(table);
-        } else if is_writer && known.is_none() && outcome != Outcome::Skipped {
+        } else if is_writer && previous.is_none() && outcome != Outcome::Skipped {
             self.served.insert(table.to_owned());
         }
         let outcome = if self.served.contains(table) { outcome.min(Outcome::Disputed) } else { outcome };
         let kept = match outcome {
             Outcome::Identical => None,
-            Outcome::Skipped => known,
-            Outcome::Disputed | Outcome::Outvoted => known.max(Some(outcome)),
+            Outcome::Skipped => previous,
+            Outcome::Disputed | Outcome::Outvoted => previous.max(Some(outcome)),
         };
         self.tables.extend(kept.map(|outcome| (table.to_owned(), outcome)));
         outcome
@@ -142,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn appliers_that_agree_are_intact_only_if_the_writer_agrees_too() {
+    fn a_majority_that_differs_from_the_writer_is_disputed() {
         let outcomes = ["aaa", "aba", "aab", "aa"].map(|checksums| vote(checksums.as_bytes(), 3, Some(2)));
         assert_eq!(outcomes, [Identical, Identical, Disputed, Disputed]);
     }
@@ -163,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn a_verdict_lasts_until_a_majority_agrees() {
+    fn divergence_stays_recorded_until_a_majority_agrees() {
         for (outcomes, expected) in [
             (&[Skipped][..], None),
             (&[Outvoted], Some(GALERA_ROWS_DIFFER)),

@@ -1,5 +1,5 @@
-//! Steers a starting member away from diverged donors. A full state transfer would copy their rows, and the two copies
-//! could then outvote an intact member.
+//! Keeps a starting member from choosing a diverged donor. A full state transfer would copy their rows, and the two
+//! copies could then outvote an intact member.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn members_are_preferred_only_over_worse_ones() {
+    fn sst_donors_are_listed_only_if_some_peers_are_worse_donors() {
         let cases: [(&[_], _); 7] = [
             (&[("a", None), ("b", None)], ""),
             (&[("a", Diverged), ("b", Diverged)], ""),

@@ -18,7 +18,7 @@ use crate::mariadb::{DATA, Session, SessionError};
 
 const IS_SERVING: &str = "SELECT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_reject_queries = 'NONE'";
 
-/// Marks a member that may have acknowledged such writes. A full state transfer deletes it.
+/// Marks a member that may have acknowledged unreplicated writes. A full state transfer deletes it.
 pub(super) const MARKER: &str = "quorate-log-failed";
 
 pub(super) fn marker() -> PathBuf {
@@ -39,7 +39,7 @@ pub fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
     Ok(has_binlog(session)? && session.named("SHOW MASTER STATUS")?.is_empty())
 }
 
-/// Root only.
+/// Detects a failed binary log and fences the member. Root only.
 #[derive(Debug, Default)]
 pub struct LogGuard {
     detector: BypassDetector,
@@ -65,7 +65,7 @@ impl LogGuard {
         self.is_marker_due |= self.detector.observe(state, standby_epoch);
         if state == LogState::Failed {
             let fenced = session.change("SET GLOBAL wsrep_reject_queries = ALL_KILL");
-            // The marker matters more than the history. The caller repeats it, and reports its error.
+            // The marker matters more than the history. The caller retries the write, and reports any error.
             let _ = self.write_marker();
             record_repair(Some("galera"), Note::new("history-galera-log-failed"));
             fenced?;
@@ -73,7 +73,8 @@ impl LogGuard {
         Ok(())
     }
 
-    /// Creates the marker if it is due. A hard link needs neither a block nor an inode, and the disk probably lacks one.
+    /// Creates the marker if it is due. A hard link needs neither a block nor an inode, and the disk has probably run
+    /// out of them.
     pub fn write_marker(&mut self) -> Result<(), Error> {
         if self.is_marker_due {
             let linked = match fs::hard_link(Path::new(DATA).join("grastate.dat"), marker()) {

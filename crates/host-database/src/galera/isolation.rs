@@ -13,10 +13,10 @@ use crate::mariadb::{Session, SessionError};
 const PATH: &str = "/run/quorate/galera-quarantine.json";
 /// An older report is from a stopped daemon, or one that waits for a hung server.
 const MAX_AGE: Duration = Duration::from_secs(3);
-/// Retransmissions, which take about 1.5 s.
+/// A socket counts as failed after this many TCP retransmissions, which take about 1.5 s.
 const MAX_UNANSWERED: u32 = 3;
 
-/// What the other members learn about this one.
+/// The state that this member reports to the other members.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct MemberReport {
     pub condition: Condition,
@@ -26,7 +26,7 @@ pub struct MemberReport {
 
 #[derive(Debug, Serialize, Deserialize)]
 pub struct QuarantineReport {
-    /// On [`clock::now`].
+    /// The time of the report, from [`clock::now`].
     pub at: Duration,
     pub member: MemberReport,
     /// The server may be isolated.

@@ -84,7 +84,8 @@ fn held_position(held: Option<GaleraPosition>, saved_uuid: Option<&str>) -> Opti
     held.uuid.filter(|uuid| saved_uuid.is_none_or(|saved| saved == uuid)).zip(held.seqno)
 }
 
-/// A starting server has its data open, so no recovery run is possible. Its unit made one, and passed it the result.
+/// A starting server has its data open, so no recovery run is possible. Its unit has already done one, and passed the
+/// result on the server's command line.
 fn start_seqno() -> Option<i64> {
     let pid = systemd::show(UNIT).remove("MainPID")?;
     start_position(&String::from_utf8_lossy(&fs::read(format!("/proc/{pid}/cmdline")).ok()?))
@@ -128,7 +129,7 @@ mod tests {
     const UUID: &str = "e7a0a1f0-0000-11ef-8000-000000000001";
 
     #[test]
-    fn a_waiting_server_has_its_recovered_position_on_its_command_line() {
+    fn start_position_is_parsed_from_the_server_command_line() {
         for (arguments, expected) in [
             (format!("--wsrep_start_position={UUID}:41"), Some(41)),
             (format!("--wsrep-sst-donor=a,\0--wsrep-start-position={UUID}:41,0-1-7"), Some(41)),
@@ -154,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_recovered_position_counts() {
+    fn the_last_recovered_position_in_the_log_is_used() {
         let log = format!(
             "x [Note] WSREP: Recovered position: {UUID}:7\ny [Note] WSREP: Recovered position: {UUID}:9,0-1-2\nend\n"
         );

@@ -1,5 +1,5 @@
-//! Keeps a recovery run (`mariadbd --wsrep-recover`) apart from other runs and from starts of the member. Each opens the
-//! data directory exclusively, so whichever came second would fail.
+//! Serializes recovery runs (`mariadbd --wsrep-recover`) and starts of the member. Each opens the data directory
+//! exclusively, so whichever came second would fail.
 //!
 //! A run holds the lock, and checks under it that the unit is stopped. A start only waits until the lock is free: its unit
 //! is activating by then, so no further run begins.
@@ -31,11 +31,11 @@ impl PositionLock {
         drop(self.acquire());
     }
 
-    /// Waits without ageing the bootstrap flag, which the unit discards after a minute.
+    /// Waits, and adds the wait to the bootstrap flag's mtime, because the unit discards a flag that is a minute old.
     pub fn wait_with_flag(&self, flag: &Path) {
-        let begun = Instant::now();
+        let started = Instant::now();
         self.wait();
-        let _ = File::open(flag).and_then(|file| file.set_modified(file.metadata()?.modified()? + begun.elapsed()));
+        let _ = File::open(flag).and_then(|file| file.set_modified(file.metadata()?.modified()? + started.elapsed()));
     }
 }
 
@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_start_waits_for_the_current_run_and_cancels_the_queued_one() {
+    fn a_start_waits_for_the_active_recovery_run_and_cancels_a_queued_one() {
         let directory = tempfile::tempdir().unwrap();
         let (lock, flag) = (PositionLock(directory.path().join("lock")), directory.path().join("flag"));
         let written = File::create(&flag).unwrap().metadata().unwrap().modified().unwrap();

@@ -1,4 +1,5 @@
-//! Keeps the data of a member that may have rows of its own when a full state transfer (SST) replaces it. Root only.
+//! Preserves a member's data when a full state transfer (SST) replaces it, if it may have rows that no other member
+//! has. Root only.
 //!
 //! Galera decides on an SST only after the server has started, and then deletes the files. Hard links that are created
 //! before the start outlive that. They take no time, and leave the data in place if no SST follows.
@@ -22,7 +23,7 @@ use crate::agent;
 use crate::mariadb::{DATA, Session};
 
 pub(super) const ONLY_COPY: &str = "galera-only-copy";
-/// Marks data that has continued in a second primary component.
+/// Marks data that has belonged to a second primary component.
 const FORKED_MARKER: &str = "quorate-forked";
 /// Every server has this file, and only an SST replaces it.
 const TABLESPACE: &str = "ibdata1";
@@ -89,7 +90,7 @@ pub(super) fn before_start() -> Result<(), Error> {
     finalize_links(data).map_err(Error::file("cannot preserve the data in", data))?;
     // A member without a saved position is new, evicted, or being resynced by an operator.
     let has_position = read_saved_state().uuid.is_some();
-    // Without enough space, a failed SST is better than the loss of those writes.
+    // Without enough space, a failed SST is better than the loss of acknowledged writes.
     let is_needed = has_position && may_have_only_copy();
     if is_needed || ((data.join(EVICTED).exists() || may_differ()) && has_room(data)) {
         // The unit takes the directory as proof of a complete copy.
@@ -163,9 +164,9 @@ fn entries(data: &Path) -> io::Result<Vec<(PathBuf, fs::Metadata)>> {
 }
 
 fn link_data(data: &Path) -> io::Result<()> {
-    let create = |path: &Path, like: &fs::Metadata| {
+    let create = |path: &Path, owner_source: &fs::Metadata| {
         fs::create_dir_all(path)?;
-        lchown(path, Some(like.uid()), Some(like.gid()))
+        lchown(path, Some(owner_source.uid()), Some(owner_source.gid()))
     };
     let (root, owner) = (data.join(GALERA_PRESERVED), fs::metadata(data)?);
     let pending = root.join(PENDING);
@@ -201,7 +202,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_data_is_kept_only_if_it_was_replaced() {
+    fn hard_linked_data_is_preserved_only_if_an_sst_replaced_it() {
         let directory = tempfile::tempdir().unwrap();
         let (data, files) = (directory.path(), [TABLESPACE, "shop/orders.ibd", "galera.cache"]);
         fs::create_dir(data.join("shop")).unwrap();

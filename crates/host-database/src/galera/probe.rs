@@ -94,7 +94,7 @@ pub fn member(members: usize) -> ProbeResult {
                 seen.note = Some(blocker.note);
                 seen = if blocker.blocks_cluster { seen.reading(BLOCKS_CLUSTER, "yes") } else { seen };
             }
-            // Only readings: the member is healthy even before the table exists.
+            // The writer row only adds readings: the member is healthy even before the table exists.
             if let Ok(Some(row)) = writer::read(&mut session) {
                 seen = seen
                     .reading("writer", row.host)
@@ -115,28 +115,28 @@ mod tests {
 
     #[test]
     fn a_member_is_healthy_if_it_is_ready_primary_and_synced() {
-        let judge = |pairs: &[(&str, &str)]| {
+        let probe = |pairs: &[(&str, &str)]| {
             let seen = status(pairs).probe_result(3);
             (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
         };
-        assert_eq!(judge(&[]), (true, String::new()));
-        assert_eq!(judge(&[("wsrep_cluster_status", "non-Primary")]), (false, "galera-not-primary".into()));
+        assert_eq!(probe(&[]), (true, String::new()));
+        assert_eq!(probe(&[("wsrep_cluster_status", "non-Primary")]), (false, "galera-not-primary".into()));
         assert_eq!(
-            judge(&[("wsrep_local_state", "1"), ("wsrep_local_state_comment", "Joining")]),
+            probe(&[("wsrep_local_state", "1"), ("wsrep_local_state_comment", "Joining")]),
             (false, "galera-joining state=Joining".into())
         );
         let evicted = [("wsrep_cluster_status", "Disconnected"), ("wsrep_local_state_comment", "Inconsistent")];
-        assert_eq!(judge(&evicted), (false, "galera-inconsistent".into()));
+        assert_eq!(probe(&evicted), (false, "galera-inconsistent".into()));
         let transfer = ("wsrep_local_state_comment", "Joining: receiving State Transfer");
         assert_eq!(
-            judge(&[("wsrep_cluster_status", "non-Primary"), ("wsrep_local_state", "1"), transfer]),
+            probe(&[("wsrep_cluster_status", "non-Primary"), ("wsrep_local_state", "1"), transfer]),
             (false, format!("galera-joining state={}", transfer.1))
         );
-        assert_eq!(judge(&[("wsrep_ready", "OFF")]), (false, "galera-not-ready".into()));
-        assert_eq!(judge(&[("wsrep_local_state", "2")]), (true, "galera-donor".into()));
-        assert_eq!(judge(&[("wsrep_cluster_size", "2")]), (true, "galera-cluster-small members=3 size=2".into()));
+        assert_eq!(probe(&[("wsrep_ready", "OFF")]), (false, "galera-not-ready".into()));
+        assert_eq!(probe(&[("wsrep_local_state", "2")]), (true, "galera-donor".into()));
+        assert_eq!(probe(&[("wsrep_cluster_size", "2")]), (true, "galera-cluster-small members=3 size=2".into()));
         let four = [("wsrep_cluster_size", "4"), ("wsrep_incoming_addresses", "a,b,c,d")];
-        assert_eq!(judge(&four), (true, "galera-cluster-large addresses=a, b, c, d members=3 size=4".into()));
+        assert_eq!(probe(&four), (true, "galera-cluster-large addresses=a, b, c, d members=3 size=4".into()));
         assert!(!Status::new(BTreeMap::new()).probe_result(3).ok);
         let full = Status { full: true, ..status(&[]) }.probe_result(3);
         assert_eq!((full.ok, full.note.unwrap().to_string()), (false, "galera-disk-full path=/var/lib/mysql".into()));

@@ -36,7 +36,6 @@ const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 const APPLYING: &str = "SELECT ID FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND (INFO IS NOT NULL OR STATE LIKE '%rows_log_event%')";
 
-/// What the member is doing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MemberActivity {
     /// Its server responds.
@@ -60,13 +59,12 @@ pub enum MemberActivity {
     Stopped(String),
 }
 
-/// Returns the member's current state.
 pub fn current_activity() -> MemberActivity {
-    if let Ok(runs) = query_running_state() {
-        return runs;
+    if let Ok(running) = query_running_state() {
+        return running;
     }
-    let shown = systemd::show(UNIT);
-    let value = |name: &str| shown.get(name).map_or("", String::as_str);
+    let properties = systemd::show(UNIT);
+    let value = |name: &str| properties.get(name).map_or("", String::as_str);
     match value("ActiveState") {
         "inactive" | "failed" => match (read_held(), value("ActiveState")) {
             (Some(position), _) => MemberActivity::Held(position),
@@ -149,7 +147,7 @@ pub fn lead(flag: &Path, content: &str) -> Result<(), Error> {
 
 /// Starts the member.
 pub fn join() -> Result<(), Error> {
-    // Some packages' units open the data before they call `starting`.
+    // Some packages' units open the data before they call `pre_start`.
     PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));
     let _ = command::run("systemctl", &["reset-failed", UNIT], command::DEFAULT_TIMEOUT);
     command::succeed("systemctl", &["start", "--no-block", UNIT], command::DEFAULT_TIMEOUT).map(drop)

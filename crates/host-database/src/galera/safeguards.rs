@@ -52,17 +52,17 @@ fn changed_options(options: &str) -> impl Iterator<Item = (&str, &str, &str)> {
     })
 }
 
-/// Checks for writes that miss the other members or the backups. It reads every table definition, which is too slow for
-/// a probe. Returns whether the binary log has failed, in which case it reads none.
+/// Checks for writes that do not reach the other members or the backups. It reads every table definition, which is too
+/// slow for a probe. Returns whether the binary log has failed, in which case it reads no definitions.
 pub fn publish_hazard(session: &mut Session) -> Result<bool, Error> {
-    let (tables, has_log_failed) = (components::GALERA_UNREPLICATED, failed_log::has_failed(session)?);
+    let (unreplicated, has_log_failed) = (components::GALERA_UNREPLICATED, failed_log::has_failed(session)?);
     let note = if has_log_failed {
         Some(failed_log::note())
     } else if let Some(filter) = find_filter(session)? {
         Some(Note::new("galera-filtered").with("filter", net::sanitize_line(&filter)))
     } else {
-        let names: Vec<String> = session.column(&tables.statement())?;
-        tables.report(names.iter().map(|name| net::sanitize_line(name)).collect())
+        let names: Vec<String> = session.column(&unreplicated.statement())?;
+        unreplicated.report(names.iter().map(|name| net::sanitize_line(name)).collect())
     };
     json_file::publish(HAZARD, &note).map(|()| has_log_failed)
 }
@@ -81,7 +81,7 @@ pub fn publish_split(is_split: bool) -> Result<(), Error> {
     if is_split { json_file::publish(SPLIT, &true) } else { store::remove_if_present(Path::new(SPLIT)) }
 }
 
-/// The last results of [`publish_split`] and [`publish_hazard`], or replaced data that an operator must examine.
+/// The last results of [`publish_split_brain`] and [`publish_hazard`], or replaced data that an operator must examine.
 pub fn hazard() -> Option<Note> {
     Path::new(SPLIT)
         .exists()

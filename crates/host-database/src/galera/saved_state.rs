@@ -8,7 +8,6 @@ use crate::mariadb::DATA;
 /// The UUID that Galera saves for a member that has never joined, or whose data it no longer trusts.
 pub(super) const NO_UUID: &str = "00000000-0000-0000-0000-000000000000";
 
-/// The member's saved state (`grastate.dat`).
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct SavedState {
     pub uuid: Option<String>,
@@ -44,7 +43,7 @@ mod tests {
     const UUID: &str = "e7a0a1f0-0000-11ef-8000-000000000001";
 
     #[test]
-    fn the_saved_position_is_read_as_galera_writes_it() {
+    fn grastate_is_parsed_into_uuid_and_seqno() {
         let file = |uuid: &str, seqno: &str| {
             parse_saved_state(&format!(
                 "# GALERA saved state\nversion: 2.1\nuuid:    {uuid}\nseqno:   {seqno}\nsafe_to_bootstrap: 0\n"

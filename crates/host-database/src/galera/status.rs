@@ -97,7 +97,7 @@ impl Status {
         self.incoming.split(',').filter(|_| is_member).map(|address| address.trim().to_owned()).collect()
     }
 
-    /// The votes without data. An arbitrator has an empty entry in the list of addresses.
+    /// An arbitrator has an empty entry in the list of addresses.
     pub fn arbitrators(&self) -> usize {
         if self.incoming.is_empty() { 0 } else { self.incoming.split(',').filter(|e| e.trim().is_empty()).count() }
     }
@@ -107,13 +107,13 @@ impl Status {
         self.value("wsrep_local_state_comment") == "Inconsistent"
     }
 
-    /// Whether it is receiving a state transfer. Meanwhile it reports non-primary, whatever the state of its component
-    /// is.
+    /// Whether the member is receiving a state transfer. Meanwhile it reports non-primary, even in a primary component.
     pub(super) fn is_catching_up(&self) -> bool {
         self.value("wsrep_local_state") == "1" && self.value("wsrep_local_state_comment").ends_with("State Transfer")
     }
 
-    /// Whether it applies missed write sets: those of an incremental transfer, or those queued during any transfer.
+    /// Whether the member is applying missed write sets: those of an incremental transfer, or those queued during any
+    /// transfer.
     pub(super) fn is_joining(&self) -> bool {
         self.is_catching_up() || self.primary && matches!(self.value("wsrep_local_state"), "1" | "3")
     }
@@ -159,7 +159,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_vote_without_data_is_counted() {
+    fn empty_incoming_addresses_are_counted_as_arbitrators() {
         let arbitrators = |incoming| status(&[("wsrep_incoming_addresses", incoming)]).arbitrators();
         assert_eq!(["", "10.0.0.1:3306", ",10.0.0.1:3306", "10.0.0.1:3306,,"].map(arbitrators), [0, 0, 1, 2]);
     }

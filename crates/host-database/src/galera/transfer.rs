@@ -39,7 +39,7 @@ pub(super) fn remove_stubs(data: &Path) -> io::Result<()> {
         .try_for_each(fs::remove_file)
 }
 
-/// The probe's result for a member that receives a full copy. Its server accepts no connections until that is complete.
+/// The probe's result for a member that receives an SST. Its server accepts no connections until the SST is complete.
 pub(super) fn receiving_sst() -> Option<ProbeResult> {
     let directory = Path::new(DATA).join(SST_DIRECTORY);
     // A failed transfer leaves the directory behind.
@@ -53,7 +53,7 @@ pub(super) fn receiving_sst() -> Option<ProbeResult> {
     })
 }
 
-/// Adds how far a running joiner is, or the totals that only the other members know.
+/// Adds the progress of a running joiner, or the totals that only the other members can report.
 pub(super) fn add_progress(mut result: ProbeResult, status: &Status) -> ProbeResult {
     if let Some(seqno) = status.number("wsrep_last_committed") {
         if status.is_joining() {

@@ -106,9 +106,9 @@ impl<'c> Comparison<'c> {
         let hosts = agent::galera_members();
         let (me, peers) = hosts.split_first().ok_or_else(|| Error::Noted(Note::new("galera-verify-no-member")))?;
         let mut me = Member::connect(me)?;
-        let own = me.synced_status()?;
+        let own_status = me.synced_status()?;
         let mut members = vec![me];
-        for peer in peers.iter().filter(|peer| is_in_view(&own.incoming, peer.address)) {
+        for peer in peers.iter().filter(|peer| is_in_view(&own_status.incoming, peer.address)) {
             match Member::connect(peer).and_then(|mut member| member.synced_status().map(|_| member)) {
                 Ok(member) => members.push(member),
                 Err(error) => tracing::warn!(%error, "comparing the tables without a member"),
@@ -142,7 +142,7 @@ impl<'c> Comparison<'c> {
                 self.members.iter_mut().rev().try_for_each(|member| member.synced_status().map(drop))?;
             }
             let is_writer = self.writer == Some(0);
-            let outcome = Divergence::update(|known| known.record(&name, outcome, is_writer))?;
+            let outcome = Divergence::update(|divergence| divergence.record(&name, outcome, is_writer))?;
             let columns = std::mem::take(&mut self.columns);
             result.columns.extend((!columns.is_empty()).then(|| (name.clone(), columns)));
             match outcome {
@@ -152,7 +152,7 @@ impl<'c> Comparison<'c> {
                 Outcome::Outvoted => result.different.push(name),
             }
         }
-        Divergence::update(|known| known.retain(|name| tables.keys().any(|table| qualified(table) == name)))
+        Divergence::update(|divergence| divergence.retain(|name| tables.keys().any(|table| qualified(table) == name)))
     }
 
     fn inspect(&mut self, (schema, table): &TableName, result: &mut Verification) -> Result<(), SessionError> {
@@ -179,9 +179,10 @@ impl<'c> Comparison<'c> {
         for (&index, &rows) in holders {
             copies.push((Table::describe(&mut self.members[index].session, &name.0, &name.1)?, rows, index));
         }
-        // The fullest copy defines the chunks. Another would overlook a lost column, or make one chunk of all lost rows.
-        let fullest = copies.into_iter().max_by_key(|(table, rows, _)| (table.width(), *rows));
-        let Some((table, _, reference)) = fullest else { return Ok(Outcome::Skipped) };
+        // The copy with the most columns and rows defines the chunks. A smaller one would overlook a lost column, or
+        // put all lost rows into one chunk.
+        let largest = copies.into_iter().max_by_key(|(table, rows, _)| (table.width(), *rows));
+        let Some((table, _, reference)) = largest else { return Ok(Outcome::Skipped) };
         let (mut after, mut outcome) = (None, Outcome::Identical);
         loop {
             if (self.is_cancelled)() {
@@ -228,7 +229,7 @@ impl<'c> Comparison<'c> {
             match outcome {
                 // A client holds a lock, or another member wrote to the chunk.
                 Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(RETRY_INTERVAL),
-                decided => return decided,
+                result => return result,
             }
         }
         Ok(Outcome::Skipped)
@@ -246,7 +247,7 @@ impl<'c> Comparison<'c> {
         Ok(checksums)
     }
 
-    /// Any member that has the chunk is correct, but only a lock on the writer survives application writes.
+    /// Any member that has the chunk can be the anchor, but only a lock on the writer survives application writes.
     fn anchor(&self, checksums: &[Checksum]) -> Option<usize> {
         let is_lockable = |index: &usize| checksums[*index].as_ref().is_some_and(|(rows, _)| *rows <= MAX_LOCKED_ROWS);
         (0..checksums.len()).filter(is_lockable).min_by_key(|index| Some(*index) != self.writer)

@@ -1,4 +1,4 @@
-//! Detects why clients cannot write although a member is synced: its own variables, or flow control that does not end.
+//! Detects why clients cannot write although a member is synced: its server variables, or stalled flow control.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -20,13 +20,13 @@ const APPLIER_STATE: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
 pub fn probe_writer_eligibility() -> ProbeResult {
     let query = "SELECT @@GLOBAL.wsrep_on, @@GLOBAL.read_only, @@GLOBAL.wsrep_reject_queries";
     let Ok(mut session) = Session::open(PROBE_TIMEOUT) else { return ProbeResult::good() };
-    let Ok(Some((on, read_only, rejects))) = session.first::<(String, String, String)>(query) else {
+    let Ok(Some((wsrep_on, read_only, reject_queries))) = session.first::<(String, String, String)>(query) else {
         return ProbeResult::good();
     };
-    let refuses =
+    let variable_error =
         |name, value| ProbeResult::bad(Note::new("galera-refuses-writes").with("variable", name).with("value", value));
     match () {
-        () if rejects != "NONE" && failed_log::has_failed(&mut session) == Ok(true) => {
+        () if reject_queries != "NONE" && failed_log::has_failed(&mut session) == Ok(true) => {
             ProbeResult::bad(failed_log::note())
         }
         () if failed_log::marker().exists() => {
@@ -35,9 +35,9 @@ pub fn probe_writer_eligibility() -> ProbeResult {
         () if was_switched_off() => {
             ProbeResult::bad(Note::new("galera-was-switched-off").with("path", switched_off_marker().display()))
         }
-        () if on == "0" => ProbeResult::bad(Note::new("galera-switched-off")),
-        () if !takes_writes(&read_only) => refuses("read_only", "OFF"),
-        () if rejects != "NONE" => refuses("wsrep_reject_queries", "NONE"),
+        () if wsrep_on == "0" => ProbeResult::bad(Note::new("galera-switched-off")),
+        () if !takes_writes(&read_only) => variable_error("read_only", "OFF"),
+        () if reject_queries != "NONE" => variable_error("wsrep_reject_queries", "NONE"),
         () if is_locked(&mut session) => ProbeResult::bad(Note::new("galera-locked")),
         // Only a warning, because a deployment starts the agents before it creates the table.
         () if writer::is_missing(&writer::read(&mut session)) => {
@@ -63,8 +63,8 @@ pub(super) fn flow_control_stall(status: &Status, session: &mut Session) -> Opti
     Some(Note::new("galera-holds-all-up").with("seconds", age / 1000).with("state", state))
 }
 
-/// For the history: how this member delays commits, if it has applied no heartbeat for this long. The agent cannot see
-/// other accounts' sessions.
+/// A note for the history if this member delays commits with flow control and its heartbeat is overdue. The agent
+/// cannot see other accounts' sessions.
 pub fn delay_cause(status: &Status, canary_age_ms: u64) -> Option<Note> {
     (status.pauses_others() && canary_age_ms >= STALLED_MS / 2).then(|| Note::new("galera-flow-control"))
 }

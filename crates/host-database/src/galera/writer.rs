@@ -1,7 +1,7 @@
 //! The table in which Galera's members agree on one writer: `quorate.writer`, one row.
 //!
-//! Each statement is one transaction that Galera certifies on all members: of two that name the same epoch, at most
-//! one changes the row.
+//! Each statement is one transaction that Galera certifies on all members: of two statements for the same epoch, at
+//! most one changes the row.
 
 use host_system::history::record_repair;
 use wire::Note;
@@ -40,9 +40,9 @@ pub fn is_elsewhere(session: &mut Session) -> Result<bool, SessionError> {
 
 /// This member's host name, if it is the writer.
 pub fn local(session: &mut Session) -> Result<Option<String>, SessionError> {
-    let own: Option<String> = session.first("SELECT TRIM(TRAILING '_' FROM @@wsrep_node_name)")?;
+    let own_name: Option<String> = session.first("SELECT TRIM(TRAILING '_' FROM @@wsrep_node_name)")?;
     let writer = read(session)?.map(|writer| writer.host);
-    Ok(writer.filter(|host| own.as_ref() == Some(host)))
+    Ok(writer.filter(|host| own_name.as_ref() == Some(host)))
 }
 
 /// Whether the table or its row does not exist.
@@ -50,7 +50,8 @@ pub fn is_missing(row: &Result<Option<Writer>, SessionError>) -> bool {
     matches!(row, Ok(None) | Err(SessionError::Missing(_)))
 }
 
-/// Recreates the table or its row after an administrator has deleted it. The agents' privileges outlast it. Root only.
+/// Recreates the table or its row after an administrator has deleted it. The agents' privileges survive the deletion.
+/// Root only.
 pub fn recreate(session: &mut Session, last_epoch: u64) -> Result<(), SessionError> {
     let [table, row] = sql::writer_table(last_epoch + 1);
     session.change("CREATE DATABASE IF NOT EXISTS quorate CHARACTER SET utf8mb4")?;
@@ -67,7 +68,7 @@ pub fn wait_until_applied(session: &mut Session) -> Result<(), SessionError> {
     read(session).map(|_| ())
 }
 
-/// Prepares a session for [`claim`] and [`beat`]: they time out quickly on a row lock or a backup lock.
+/// Prepares a session for [`claim`] and [`write_heartbeat`]: they time out quickly on a row lock or a backup lock.
 pub fn prepare(session: &mut Session) -> Result<(), SessionError> {
     session.change("SET SESSION innodb_lock_wait_timeout = 1, lock_wait_timeout = 1, tx_read_only = 0").map(|_| ())
 }

@@ -24,7 +24,7 @@ pub fn find(session: &mut Session) -> Result<Option<Note>, SessionError> {
     }
 }
 
-/// The holder of a lock on all writes, as the arguments of this message.
+/// A note with this `code` that identifies the holder of a lock on all writes.
 pub(crate) fn lock_holder(session: &mut Session, code: &str) -> Result<Option<Note>, SessionError> {
     Ok(oldest(session, code, HOLDS_LOCK)?.map(|(note, _)| note))
 }

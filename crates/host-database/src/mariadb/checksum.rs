@@ -18,7 +18,7 @@ pub(crate) const TIMEOUT: Duration = Duration::from_secs(40);
 const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = '', time_zone = '+00:00', autocommit = 1, \
      max_statement_time = 30, innodb_lock_wait_timeout = 0, lock_wait_timeout = 1, idle_transaction_timeout = 2, \
      wait_timeout = 28800";
-/// For each chunk.
+/// The number of comparison attempts for each chunk.
 pub(crate) const ATTEMPTS: u32 = 5;
 /// Larger chunks, which occur in tables without a primary key, would block writers for too long.
 pub(crate) const MAX_LOCKED_ROWS: u64 = 50_000;
@@ -76,7 +76,7 @@ pub struct Table {
 }
 
 impl Table {
-    /// Without generated columns, which need not be deterministic.
+    /// Omits generated columns, which need not be deterministic.
     pub(crate) fn describe(session: &mut Session, schema: &str, table: &str) -> Result<Self, SessionError> {
         let mut table = Self::describe_all(session, schema, table)?;
         table.columns.retain(|column| column.origin == Origin::Written);
@@ -95,7 +95,6 @@ impl Table {
         Ok(Self { name: format!("{}.{}", quote(schema), quote(table)), filter, columns, key })
     }
 
-    /// The number of compared columns.
     pub(crate) fn width(&self) -> usize {
         self.columns.len()
     }
@@ -133,7 +132,8 @@ impl Table {
         Ok(end.map(|end| end.split(',').map(str::to_owned).collect::<Key>()).filter(|end| Some(end) != after))
     }
 
-    /// Whether `second` follows `first` in this table's order. Keys from a copy with other collations need not.
+    /// Whether `second` follows `first` in this table's order. This can be false for keys from a copy with other
+    /// collations.
     pub fn is_ascending(&self, session: &mut Session, first: &Key, second: &Key) -> Result<bool, SessionError> {
         let row = self.key.iter().zip(second).map(|(column, it)| format!("{} AS {}", column.sortable(it), column.name));
         let query =
@@ -185,7 +185,7 @@ impl Table {
         through.map_or_else(|| lower.clone(), |key| format!("{lower} AND NOT {}", self.greater_than(key)))
     }
 
-    /// MariaDB does not use an index for `(a, b) > (1, 2)`.
+    /// Expands the comparison, because MariaDB does not use an index for `(a, b) > (1, 2)`.
     fn greater_than(&self, key: &Key) -> String {
         self.key.iter().zip(key).rev().fold(String::new(), |rest, (Column { name, .. }, value)| {
             if rest.is_empty() {
@@ -197,7 +197,8 @@ impl Table {
     }
 }
 
-/// Empty if the servers have different sets of rows, which changes every column's checksum.
+/// The positions of the columns that differ. Empty if the servers have different sets of rows, which changes every
+/// column's checksum.
 fn different_positions(results: &[String]) -> Vec<usize> {
     let rows: Vec<Vec<_>> = results.iter().map(|result| result.split(',').collect()).collect();
     let Some(first) = rows.first() else { return vec![] };
@@ -209,7 +210,8 @@ fn different_positions(results: &[String]) -> Vec<usize> {
 /// A column of a primary key, its direction, and the length of its indexed prefix.
 type KeyPart = (String, Option<String>, Option<u64>);
 
-/// Ends where the index no longer provides the order, because the server would sort the table for every chunk.
+/// The leading key columns that the index keeps in order. With more columns, the server would sort the table for every
+/// chunk.
 fn chunk_key(parts: &[KeyPart], columns: &[Column]) -> Vec<Column> {
     let usable = |(name, direction, prefix): &KeyPart| {
         let column = columns.iter().find(|column| column.name == quote(name))?;
@@ -225,7 +227,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn columns_are_named_only_if_the_same_rows_exist() {
+    fn differing_columns_are_reported_only_if_the_row_sets_match() {
         for (results, expected) in [
             ("2,5,6,7 2,5,9,7", &[1][..]),
             ("2,5,6,7 2,5,6,7 2,5,8,9", &[1, 2]),

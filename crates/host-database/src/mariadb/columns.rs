@@ -2,7 +2,7 @@
 
 use super::{Session, SessionError, quote};
 
-/// The end of a current row version, before and since MariaDB 11.5.
+/// The `row_end` value of a current row version, before and since MariaDB 11.5.
 const END_OF_TIME: [&str; 2] = ["2038-01-19 03:14:07.999999", "2106-02-07 06:28:15.999999"];
 
 /// Where a column's values come from.
@@ -18,7 +18,7 @@ pub enum Origin {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Column {
-    /// Quoted.
+    /// The quoted name.
     pub name: String,
     pub data_type: String,
     pub charset: Option<String>,

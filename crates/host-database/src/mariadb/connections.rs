@@ -10,9 +10,9 @@ use super::{Session, SessionError};
 const WARNING_PERCENT: u64 = 90;
 
 pub fn probe_usage() -> ProbeResult {
-    let counted = Session::open(PROBE_TIMEOUT).and_then(|mut session| session.connections());
-    match counted {
-        Ok((taken, limit)) => evaluate(taken, limit),
+    let usage = Session::open(PROBE_TIMEOUT).and_then(|mut session| session.connections());
+    match usage {
+        Ok((used, limit)) => evaluate(used, limit),
         Err(SessionError::TooMany) => {
             ProbeResult { note: Some(Note::new("database-connections-used-up")), ..ProbeResult::good() }
         }
@@ -21,17 +21,17 @@ pub fn probe_usage() -> ProbeResult {
     }
 }
 
-fn evaluate(taken: u64, limit: u64) -> ProbeResult {
-    let code = match taken {
+fn evaluate(used: u64, limit: u64) -> ProbeResult {
+    let code = match used {
         _ if limit == 0 => None,
-        taken if taken >= limit => Some("database-connections-used-up"),
-        taken if taken.saturating_mul(100) >= limit.saturating_mul(WARNING_PERCENT) => {
+        used if used >= limit => Some("database-connections-used-up"),
+        used if used.saturating_mul(100) >= limit.saturating_mul(WARNING_PERCENT) => {
             Some("database-connections-nearly")
         }
         _ => None,
     };
-    let note = code.map(|code| Note::new(code).with("taken", taken).with("limit", limit));
-    ProbeResult { note, ..ProbeResult::good() }.reading("connections", taken).reading("connectionsLimit", limit)
+    let note = code.map(|code| Note::new(code).with("taken", used).with("limit", limit));
+    ProbeResult { note, ..ProbeResult::good() }.reading("connections", used).reading("connectionsLimit", limit)
 }
 
 #[cfg(test)]
@@ -40,12 +40,12 @@ mod tests {
 
     #[test]
     fn the_probe_warns_before_connections_run_out() {
-        let judged = |taken| evaluate(taken, 500).note.map(|n| n.code).unwrap_or_default();
+        let note_code = |used| evaluate(used, 500).note.map(|n| n.code).unwrap_or_default();
         assert_eq!(
-            [3, 449, 450, 499].map(judged),
+            [3, 449, 450, 499].map(note_code),
             ["", "", "database-connections-nearly", "database-connections-nearly"]
         );
-        assert_eq!([500, 517].map(judged), ["database-connections-used-up"; 2]);
+        assert_eq!([500, 517].map(note_code), ["database-connections-used-up"; 2]);
         assert!(evaluate(500, 500).ok, "connected clients are not affected");
     }
 }

@@ -1,4 +1,5 @@
-//! Finds damage that a comparison of rows cannot see: earlier releases loaded tables in UTC, whatever the server's zone was.
+//! Finds damage that a comparison of rows cannot see: earlier releases loaded tables in UTC, regardless of the server's
+//! time zone.
 
 use wire::Note;
 use wire::database::replication::Verification;
@@ -6,7 +7,7 @@ use wire::database::replication::Verification;
 use super::zoned::ZonedTable;
 use super::{Session, SessionError, checksum, code, literal, quote, sequences};
 
-/// Checks all application tables of a server that has no copies.
+/// Checks all application tables of a server that has no replicas.
 pub fn inspect(is_cancelled: &dyn Fn() -> bool) -> Verification {
     let mut result = Verification::default();
     result.error = inspect_tables(is_cancelled, &mut result).err().map(|error| error.note());
@@ -59,7 +60,8 @@ pub fn check_generated(
     Ok(())
 }
 
-/// Only a warning, because an application can also insert such values on purpose.
+/// Warns about sequences that lag behind their columns. That is not an error, because an application can also insert
+/// such values on purpose.
 pub(crate) fn check_sequences(
     session: &mut Session,
     schema: &str,
@@ -73,8 +75,9 @@ pub(crate) fn check_sequences(
     Ok(())
 }
 
-/// Compares the constant defaults of TIMESTAMP columns between servers. Different versions print other parts of a definition
-/// differently. A difference takes no server out of service, because the majority may have the wrong default.
+/// Compares the constant defaults of TIMESTAMP columns between servers. Different versions print other parts of a
+/// definition differently. A difference does not take a server out of service, because the majority may have the wrong
+/// default.
 pub(crate) fn compare_defaults<'s>(
     sessions: impl IntoIterator<Item = &'s mut Session>,
     schema: &str,
@@ -89,17 +92,19 @@ pub(crate) fn compare_defaults<'s>(
     );
     let mut sessions = sessions.into_iter();
     let Some(first) = sessions.next() else { return Ok(()) };
-    let mut own: Vec<(String, String)> = first.rows(&query)?;
+    let mut first_defaults: Vec<(String, String)> = first.rows(&query)?;
     for session in sessions {
-        if own.is_empty() {
+        if first_defaults.is_empty() {
             break;
         }
         for (column, other) in session.rows::<(String, String)>(&query)? {
-            let Some(index) = own.iter().position(|(name, value)| *name == column && *value != other) else { continue };
+            let Some(index) = first_defaults.iter().position(|(name, value)| *name == column && *value != other) else {
+                continue;
+            };
             let note = Note::new("db-verify-default").with("table", format!("{}.{}", quote(schema), quote(table)));
-            result
-                .damaged
-                .push(note.with("column", quote(&column)).with("own", own.remove(index).1).with("other", other));
+            result.damaged.push(
+                note.with("column", quote(&column)).with("own", first_defaults.remove(index).1).with("other", other),
+            );
         }
     }
     Ok(())

@@ -101,7 +101,6 @@ impl SessionError {
         matches!(self, Self::Unresponsive(why) if why == TIMED_OUT)
     }
 
-    /// The error as a note for the operator.
     pub fn note(&self) -> Note {
         match self {
             Self::Unresponsive(error) => Note::new("database-silent").with("error", error),

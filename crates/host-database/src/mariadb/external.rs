@@ -20,9 +20,9 @@ use super::{first, found, rows, sql, takes_writes, verified};
 
 /// The timeout for connecting, and for each read and write.
 pub(crate) const IO_TIMEOUT: Duration = Duration::from_secs(3);
-/// Notices a lost server during a long query.
+/// Detects a lost server during a long query.
 const KEEPALIVE_MS: u32 = 15_000;
-/// The minimum number of round trips to measure. The fastest one counts, because a slow one may be due to load.
+/// The minimum number of round trips to measure. The fastest one is used, because a slow one may be due to load.
 const SAMPLES: usize = 5;
 /// The errors for a wrong user or password (1044, 1045, 1698), and for a locked account (3118).
 const DENIED: [u16; 4] = [1044, 1045, 1698, 3118];
@@ -51,12 +51,11 @@ struct FailedHandshake {
     error: ExternalError,
 }
 
-/// Grows with the duration of the failure, so a quick repair is still noticed quickly.
+/// The backoff grows with the duration of the failure, so a quick repair is still noticed quickly.
 fn handshake_pause(failing_for: Duration) -> Duration {
     (failing_for / 2).min(MAX_HANDSHAKE_PAUSE)
 }
 
-/// The bounds of a session.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
     pub connect: Duration,
@@ -66,9 +65,9 @@ pub struct Limits {
     pub packet: usize,
 }
 
-/// Logs in, with `limit` as the timeout of every operation. Also returns whether the session is encrypted.
-pub(crate) fn connect(server: &ExternalServer, limit: Duration) -> Result<(Conn, bool), ExternalError> {
-    connect_within(server, Limits { connect: limit, io: limit, packet: 1 << 20 })
+/// Logs in, with `timeout` as the timeout of every operation. Also returns whether the session is encrypted.
+pub(crate) fn connect(server: &ExternalServer, timeout: Duration) -> Result<(Conn, bool), ExternalError> {
+    connect_within(server, Limits { connect: timeout, io: timeout, packet: 1 << 20 })
 }
 
 pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, bool), ExternalError> {
@@ -79,7 +78,7 @@ pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, 
         let handshake = (address, server.host.clone(), server.verify.clone());
         match with_handshake_backoff(&handshake, Instant::now(), || log_in(server, address, limits)) {
             Err(ExternalError::Unreachable(why)) => failure = ExternalError::Unreachable(why),
-            decided => return decided,
+            result => return result,
         }
     }
     Err(failure)
@@ -124,21 +123,22 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Resul
         let connection = verified::connect(options(), &server.host, address, verification).map_err(classify_error)?;
         return Ok((connection, true));
     }
-    let plain = || SERVERS_WITHOUT_TLS.lock().unwrap_or_else(PoisonError::into_inner);
-    let known_plain = plain().get(&address).is_some_and(|since| since.elapsed() < TLS_RETRY_INTERVAL);
-    if server.tls.unwrap_or(!known_plain) {
+    let servers_without_tls = || SERVERS_WITHOUT_TLS.lock().unwrap_or_else(PoisonError::into_inner);
+    let is_known_without_tls =
+        servers_without_tls().get(&address).is_some_and(|since| since.elapsed() < TLS_RETRY_INTERVAL);
+    if server.tls.unwrap_or(!is_known_without_tls) {
         let tls = SslOpts::default().with_danger_accept_invalid_certs(true).with_danger_skip_domain_validation(true);
         match Conn::new(options().ssl_opts(Some(tls))) {
             Ok(connection) => return Ok((connection, true)),
             Err(mysql::Error::DriverError(DriverError::TlsNotSupported)) if server.tls.is_none() => {
-                plain().insert(address, Instant::now());
+                servers_without_tls().insert(address, Instant::now());
             }
             Err(error) => return Err(classify_error(error)),
         }
     }
     Conn::new(options()).map(|connection| (connection, false)).map_err(|error| {
         // The server may require TLS by now.
-        plain().remove(&address);
+        servers_without_tls().remove(&address);
         classify_error(error)
     })
 }
@@ -206,16 +206,16 @@ fn read_facts(connection: &mut Conn, schemas: &[String]) -> mysql::Result<Extern
     let (version, comment, read_only): (String, String, String) = row.unwrap_or_default();
     let read_only = !takes_writes(&read_only);
     let mut facts = ExternalFacts { version, comment, read_only, round_trip_us: u64::MAX, ..Default::default() };
-    let begun = Instant::now();
+    let started = Instant::now();
     for sample in 0.. {
         // Slow samples are repeated for longer: a busy host is slow only at times, a distant one always.
-        if sample >= SAMPLES && (facts.round_trip_us < 2000 || begun.elapsed().as_millis() > 500) {
+        if sample >= SAMPLES && (facts.round_trip_us < 2000 || started.elapsed().as_millis() > 500) {
             break;
         }
-        let since = Instant::now();
+        let sample_start = Instant::now();
         connection.query_drop("DO 1")?;
-        let took = u64::try_from(since.elapsed().as_micros()).unwrap_or(u64::MAX);
-        facts.round_trip_us = facts.round_trip_us.min(took);
+        let elapsed_us = u64::try_from(sample_start.elapsed().as_micros()).unwrap_or(u64::MAX);
+        facts.round_trip_us = facts.round_trip_us.min(elapsed_us);
     }
     for name in schemas {
         if let Some(schema) = schema(connection, name)? {
@@ -245,14 +245,14 @@ fn schema(connection: &mut Conn, name: &str) -> mysql::Result<Option<SchemaFacts
 
 /// Checks only that the schema exists. Preflight checks its character set and collation.
 pub fn observe_schema(server: &ExternalServer, name: &str) -> Result<Difference, Error> {
-    let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|t| external_error(server, &t))?;
+    let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|e| external_error(server, &e))?;
     let found = schema(&mut connection, name).map_err(|e| external_error(server, &classify_error(e)))?;
     Ok(if found.is_some() { Difference::None } else { Difference::Missing })
 }
 
 /// Creates the schema. It is not recorded as owned by Quorate, because it is not on this host and is never removed.
 pub fn apply_schema(server: &ExternalServer, name: &str, charset: &str, collation: Option<&str>) -> Result<(), Error> {
-    let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|t| external_error(server, &t))?;
+    let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|e| external_error(server, &e))?;
     connection
         .query_drop(sql::create_schema(name, charset, collation))
         .map_err(|e| external_error(server, &classify_error(e)))
@@ -260,7 +260,7 @@ pub fn apply_schema(server: &ExternalServer, name: &str, charset: &str, collatio
 
 /// Executes one statement. Returns `None` if its table does not exist.
 pub fn statement(Statement { server, text, values }: &Statement) -> Result<Option<Rows>, Error> {
-    let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|t| external_error(server, &t))?;
+    let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|e| external_error(server, &e))?;
     let text_of = |value| mysql::from_value_opt::<String>(value).unwrap_or_default();
     match connection.exec_opt::<mysql::Row, _, _>(text, values.clone()) {
         Ok(rows) => {
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn a_week_of_failed_handshakes_stays_below_the_limit_of_mysql() {
+    fn tls_handshake_backoff_stays_below_max_connect_errors_for_a_week() {
         let (handshake, start) = ((SocketAddr::from(([192, 0, 2, 1], 3306)), "db".to_owned(), None), Instant::now());
         let at = |second| start + Duration::from_secs(second);
         let mut attempts = 0;

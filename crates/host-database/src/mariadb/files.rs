@@ -6,7 +6,7 @@ use host_system::store::Store;
 
 use super::{DATA, SYSTEM_SCHEMAS, UNIT};
 
-/// Directories that a fresh installation has besides the system schemas.
+/// Directories of a fresh installation, in addition to the system schemas.
 const PRISTINE: [&str; 2] = ["test", "lost+found"];
 
 /// The schemas in the data directory, except those of a fresh installation.
@@ -32,13 +32,13 @@ pub fn foreign_schemas() -> Vec<String> {
 /// Decodes a directory name. MariaDB encodes most characters other than ASCII letters and digits, such as `-` as
 /// `@002d`.
 fn decode_schema_name(directory: &str) -> String {
-    let mut pieces = directory.split('@');
-    let mut name = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
-        let code = piece.get(..4).and_then(|code| char::from_u32(u32::from_str_radix(code, 16).ok()?));
+    let mut parts = directory.split('@');
+    let mut name = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let code = part.get(..4).and_then(|code| char::from_u32(u32::from_str_radix(code, 16).ok()?));
         match code {
-            Some(character) => name.extend([character.to_string().as_str(), piece.get(4..).unwrap_or_default()]),
-            None => name.extend(["@", piece]),
+            Some(character) => name.extend([character.to_string().as_str(), part.get(4..).unwrap_or_default()]),
+            None => name.extend(["@", part]),
         }
     }
     name

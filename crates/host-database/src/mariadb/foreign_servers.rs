@@ -1,5 +1,6 @@
-//! Detects other database servers on the host. One with its own option file and data can stay. If one shares our option
-//! files, it would start with our settings, or our server would start on its data and replace that with the cluster's.
+//! Detects other database servers on the host. A server with its own option file and data does not conflict. If one
+//! shares our option files, it would start with our settings, or our server would start on its data and replace that
+//! with the cluster's.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -16,7 +17,7 @@ use super::{DATA, SOCKET, STORAGE_FORMAT_SETTINGS, UNIT};
 const OWN_FILES: [&str; 2] = ["--defaults-file", "--no-defaults"];
 /// A server with one of these options exits by itself.
 const SHORT_LIVED: [&str; 4] = ["--bootstrap", "--help", "--version", "--wsrep-recover"];
-/// Directories that a member empties before it gets the cluster's data.
+/// Options for the directories that a member empties before it gets the cluster's data.
 const EMPTIED: [&str; 5] =
     ["datadir", "aria_log_dir_path", "innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory"];
 /// The first disables authentication, and the second disables TCP connections.
@@ -27,7 +28,7 @@ struct Server {
     pid: String,
     arguments: Vec<String>,
     in_our_unit: bool,
-    /// Not in a container.
+    /// False for a process in a container.
     has_our_etc: bool,
     in_our_data: bool,
 }
@@ -44,17 +45,20 @@ impl Server {
         let line = text("cmdline").filter(|line| !line.is_empty())?;
         let arguments: Vec<_> = line.split('\0').map(str::to_owned).collect();
         // A binary from an engine image that is run on the host has the name of its dynamic loader.
-        let loaded =
+        let runs_via_loader =
             arguments.windows(2).any(|pair| matches!(pair, [option, name] if option == "--argv0" && is_server(name)));
-        if !is_server(name.trim()) && !loaded {
+        if !is_server(name.trim()) && !runs_via_loader {
             return None;
         }
         // The recovery daemon may not follow the `/proc` links of another user's process, but `status` is
         // world-readable.
-        let nested = |line: &str| line.starts_with("NSpid:") && line.split_whitespace().count() > 2;
+        let is_in_pid_namespace = |line: &str| line.starts_with("NSpid:") && line.split_whitespace().count() > 2;
         let etc = process.join("root/etc");
-        let has_our_etc =
-            if etc.exists() { is_same_file(&etc, Path::new("/etc")) } else { !text("status")?.lines().any(nested) };
+        let has_our_etc = if etc.exists() {
+            is_same_file(&etc, Path::new("/etc"))
+        } else {
+            !text("status")?.lines().any(is_in_pid_namespace)
+        };
         Some(Self {
             pid: process.file_name()?.to_string_lossy().into_owned(),
             arguments,
@@ -65,11 +69,11 @@ impl Server {
     }
 
     fn has_any_option(&self, options: &[&str]) -> bool {
-        let is = |argument: &String| match argument.split_once('=') {
+        let is_listed = |argument: &String| match argument.split_once('=') {
             Some((option, _)) => option != "--version" && options.contains(&option.replace('_', "-").as_str()),
             None => options.contains(&argument.replace('_', "-").as_str()),
         };
-        self.arguments.iter().any(is)
+        self.arguments.iter().any(is_listed)
     }
 
     fn reads_our_files(&self) -> bool {
@@ -78,8 +82,9 @@ impl Server {
 
     fn conflicts(&self) -> bool {
         // A server in our unit and on our data is the host's own. Its schemas determine whether it may be taken over.
-        let shares = if self.in_our_unit { !self.in_our_data } else { self.reads_our_files() || self.in_our_data };
-        shares && !self.has_any_option(&SHORT_LIVED)
+        let shares_files =
+            if self.in_our_unit { !self.in_our_data } else { self.reads_our_files() || self.in_our_data };
+        shares_files && !self.has_any_option(&SHORT_LIVED)
     }
 }
 
@@ -117,39 +122,42 @@ pub fn find_conflict(from_image: bool) -> Option<Note> {
 
 /// MariaDB's packages conflict with MySQL's. apt takes a second to check that, so it runs only if MySQL is installed.
 fn package_conflict() -> Option<Note> {
-    let has = |programs: [&str; 2]| programs.iter().any(|program| Path::new(program).exists());
-    let mysql = has(["/usr/sbin/mysqld", "/usr/bin/mysql"]) && !has(["/usr/sbin/mariadbd", "/usr/bin/mariadb"]);
-    let displaced = if mysql { package::displaced_by(ENGINE.package) } else { vec![] };
+    let any_exists = |binaries: [&str; 2]| binaries.iter().any(|binary| Path::new(binary).exists());
+    let has_only_mysql =
+        any_exists(["/usr/sbin/mysqld", "/usr/bin/mysql"]) && !any_exists(["/usr/sbin/mariadbd", "/usr/bin/mariadb"]);
+    let displaced = if has_only_mysql { package::displaced_by(ENGINE.package) } else { vec![] };
     (!displaced.is_empty()).then(|| Note::new("preflight-packages-displaced").with("packages", displaced.join(", ")))
 }
 
-/// `files`: the one that all distributions read, and Debian's, which is read after it.
+/// `files` are the option file that all distributions read, and Debian's, which is read after it.
 fn option_file_conflict(files: &[PathBuf; 2], from_image: bool) -> Option<Note> {
-    let (read, [common, debian]) = (OptionFiles::read(files), files);
+    let (parsed, [common, debian]) = (OptionFiles::read(files), files);
     // A relative path begins at the data directory.
-    let elsewhere = |name: &str, ours: &str| {
-        read.last(name).filter(|set| !is_same_file(&Path::new(DATA).join(&set.value), Path::new(ours)))
+    let with_other_path = |name: &str, expected: &str| {
+        parsed.last(name).filter(|option| !is_same_file(&Path::new(DATA).join(&option.value), Path::new(expected)))
     };
-    let on = |set: &&Set| !matches!(set.value.to_ascii_lowercase().as_str(), "0" | "off" | "false");
+    let is_enabled = |option: &&Set| !matches!(option.value.to_ascii_lowercase().as_str(), "0" | "off" | "false");
     // MariaDB does not start with a MySQL-only option. Other options would store the data differently from other
     // members.
-    let left_over = |set: &&Set| {
-        set.name.starts_with("mysqlx") || (STORAGE_FORMAT_SETTINGS.contains(&set.name.as_str()) && set.file == *common)
+    let is_incompatible = |option: &&Set| {
+        option.name.starts_with("mysqlx")
+            || (STORAGE_FORMAT_SETTINGS.contains(&option.name.as_str()) && option.file == *common)
     };
-    let has_ours = read.includes(Path::new(OPTIONS));
-    let foreign = (EMPTIED.iter().filter_map(|name| elsewhere(name, DATA)))
-        .chain(SKIPPED.iter().filter_map(|name| read.last(name).filter(on)))
-        .chain(read.all().iter().filter(left_over))
+    let includes_our_dir = parsed.includes(Path::new(OPTIONS));
+    let foreign = (EMPTIED.iter().filter_map(|name| with_other_path(name, DATA)))
+        .chain(SKIPPED.iter().filter_map(|name| parsed.last(name).filter(is_enabled)))
+        .chain(parsed.all().iter().filter(is_incompatible))
         // Debian's option file overrides the socket once it is installed.
-        .chain(elsewhere("socket", SOCKET).filter(|_| has_ours));
-    let line = |set: &Set| format!("{}: {} {}", set.file.display(), set.name, set.value).trim_end().to_owned();
-    let groups = read.others.iter().map(|(file, group)| format!("{}: [{group}]", file.display()));
+        .chain(with_other_path("socket", SOCKET).filter(|_| includes_our_dir));
+    let line =
+        |option: &Set| format!("{}: {} {}", option.file.display(), option.name, option.value).trim_end().to_owned();
+    let groups = parsed.others.iter().map(|(file, group)| format!("{}: [{group}]", file.display()));
     let lines: Vec<_> = foreign.map(line).chain(groups).collect();
     if !lines.is_empty() {
         return Some(Note::new("preflight-options-foreign").with("options", lines.join("; ")));
     }
     let note = || Note::new("preflight-options-unread").with("file", debian.display()).with("directory", OPTIONS);
-    (from_image && debian.exists() && !has_ours).then(note)
+    (from_image && debian.exists() && !includes_our_dir).then(note)
 }
 
 #[cfg(test)]
@@ -157,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_server_with_files_and_data_of_its_own_can_stay() {
+    fn a_server_conflicts_only_if_it_shares_option_files_or_data() {
         let server = |arguments: &str| Server {
             pid: "7".to_owned(),
             arguments: arguments.split(' ').map(str::to_owned).collect(),
@@ -179,29 +187,29 @@ mod tests {
 
     #[test]
     fn conflicting_option_files_are_reported() {
-        let made = tempfile::tempdir().unwrap();
-        let files = ["my.cnf", "debian.cnf"].map(|name| made.path().join(name));
+        let directory = tempfile::tempdir().unwrap();
+        let files = ["my.cnf", "debian.cnf"].map(|name| directory.path().join(name));
         let found = |first: &str, debian: Option<&str>, from_image| {
             fs::write(&files[0], first).unwrap();
             let _ = fs::remove_file(&files[1]);
             debian.into_iter().for_each(|text| fs::write(&files[1], text).unwrap());
             let note = option_file_conflict(&files, from_image);
             note.map(|note| format!("{} {}", note.code, note.args.get("options").map_or("-", String::as_str)))
-                .map(|said| said.replace(&format!("{}/", made.path().display()), ""))
+                .map(|summary| summary.replace(&format!("{}/", directory.path().display()), ""))
         };
-        let of_centos = "[mysqld]\ndatadir=/var/lib/mysql/\nsocket=/var/lib/mysql/mysql.sock\n";
-        assert_eq!(found(of_centos, None, true), None);
+        let centos = "[mysqld]\ndatadir=/var/lib/mysql/\nsocket=/var/lib/mysql/mysql.sock\n";
+        assert_eq!(found(centos, None, true), None);
         let moved = "[mysqld]\ndatadir = /data/mysql\ninnodb_undo_directory = ./\ninnodb_data_home_dir = /data\nskip-grant-tables\nskip-networking = 0\n[mysqld2]\n";
         let all = "preflight-options-foreign my.cnf: datadir /data/mysql; my.cnf: innodb_data_home_dir /data; \
                    my.cnf: skip_grant_tables; my.cnf: [mysqld2]";
         assert_eq!(found(moved, None, false).as_deref(), Some(all));
-        let of_mysql = "[mysqld]\nmysqlx=0\nlower_case_table_names=1\nmax_connections=9\n";
+        let mysql_only = "[mysqld]\nmysqlx=0\nlower_case_table_names=1\nmax_connections=9\n";
         let both = "preflight-options-foreign my.cnf: mysqlx 0; my.cnf: lower_case_table_names 1";
-        assert_eq!(found(of_mysql, None, false).as_deref(), Some(both));
+        assert_eq!(found(mysql_only, None, false).as_deref(), Some(both));
         // The file that `mysql-common` installs without MariaDB.
         let fallback = "!includedir /etc/mysql/conf.d/\n";
         assert_eq!(found("", Some(fallback), true).as_deref(), Some("preflight-options-unread -"));
-        assert_eq!(found(of_centos, Some(fallback), false), None);
+        assert_eq!(found(centos, Some(fallback), false), None);
         let socket = format!("!includedir {OPTIONS}/\n[mysqld]\nsocket = /tmp/mysql.sock\n");
         assert_eq!(
             found("", Some(&socket), false).as_deref(),

@@ -12,7 +12,7 @@ pub struct Guarded<'v> {
     pub value: &'v str,
 }
 
-/// For every kind of cluster.
+/// The variables that are guarded in every database mode.
 pub const COMMON: &[Guarded<'_>] = &[
     // A committed transaction survives a power loss.
     Guarded { name: "innodb_flush_log_at_trx_commit", value: "1" },

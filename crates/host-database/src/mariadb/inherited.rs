@@ -11,23 +11,23 @@ use super::option_files::OptionFiles;
 /// Debian's option files are read later and set these again. Another `datadir` is refused elsewhere.
 const OVERRIDDEN: [&str; 3] = ["datadir", "pid_file", "socket"];
 
-/// Names the options that the cluster's server would inherit.
+/// A note that lists the options that the cluster's server would inherit.
 pub fn options() -> Option<Note> {
     let [common, _] = OPTION_FILES;
     options_in(common.into())
 }
 
 fn options_in(file: PathBuf) -> Option<Note> {
-    let read = OptionFiles::read(&[file]);
+    let parsed = OptionFiles::read(&[file]);
     let mut names: BTreeMap<&Path, BTreeSet<&str>> = BTreeMap::new();
-    for option in read.all().iter().filter(|option| !OVERRIDDEN.contains(&option.name.as_str())) {
-        // Not the values: some are passwords.
+    for option in parsed.all().iter().filter(|option| !OVERRIDDEN.contains(&option.name.as_str())) {
+        // Values are omitted, because some are passwords.
         names.entry(&option.file).or_default().insert(&option.name);
     }
-    let of_one =
+    let format_file =
         |(file, names): (&Path, BTreeSet<&str>)| format!("{}: {}", file.display(), Vec::from_iter(names).join(", "));
-    let listed: Vec<_> = names.into_iter().map(of_one).collect();
-    let note = match read.last("log_error") {
+    let listed: Vec<_> = names.into_iter().map(format_file).collect();
+    let note = match parsed.last("log_error") {
         Some(_) => Note::new("preflight-options-inherited-log"),
         None => Note::new("preflight-options-inherited"),
     };
@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inherited_options_are_named_without_their_values() {
+    fn inherited_options_are_listed_without_their_values() {
         let directory = tempfile::tempdir().unwrap();
         let file = directory.path().join("my.cnf");
         for (text, expected) in [

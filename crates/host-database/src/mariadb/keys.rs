@@ -26,7 +26,7 @@ pub struct Key {
 type Column = (String, String, String, String, String, String, String, String, String);
 
 impl Key {
-    /// The keys that fulfil a condition on `k`, which is `information_schema.key_column_usage`.
+    /// The keys that match a condition on `k`, which is `information_schema.key_column_usage`.
     pub fn read(session: &mut Session, condition: &str) -> Result<Vec<Self>, SessionError> {
         let columns: Vec<Column> = session.rows(&format!(
             "SELECT k.table_schema, k.table_name, k.constraint_name, k.column_name, k.referenced_table_schema, \
@@ -78,7 +78,7 @@ impl Key {
             rule("UPDATE", &self.on_update),
             rule("DELETE", &self.on_delete)
         ))?;
-        // The server renames an index that it once created for the key. Queries may name that index.
+        // The server renames an index that it once created for the key. Queries may refer to that index by name.
         let now = self.indexes(session)?;
         if let (Some(old), Some(new)) = (indexes.difference(&now).next(), now.difference(&indexes).next()) {
             let table = qualified(&self.schema, &self.table);
@@ -112,13 +112,13 @@ impl Key {
     pub fn dangling(&self, session: &mut Session) -> Result<Option<Dangling>, SessionError> {
         let pairs = self.columns.iter().zip(&self.to_columns);
         let pairs: Vec<_> = pairs.map(|(c, p)| format!("c.{} = p.{}", quote(c), quote(p))).collect();
-        let given: Vec<_> = self.columns.iter().map(|c| format!("c.{} IS NOT NULL", quote(c))).collect();
+        let not_null: Vec<_> = self.columns.iter().map(|c| format!("c.{} IS NOT NULL", quote(c))).collect();
         let rows: u64 = session
             .first(&format!(
                 "SELECT COUNT(*) FROM {}.{} c WHERE {} AND NOT EXISTS (SELECT 1 FROM {}.{} p WHERE {})",
                 quote(&self.schema),
                 quote(&self.table),
-                given.join(" AND "),
+                not_null.join(" AND "),
                 quote(&self.to_schema),
                 quote(&self.to_table),
                 pairs.join(" AND ")
@@ -172,10 +172,10 @@ mod tests {
     #[test]
     fn columns_are_joined_into_one_key_and_restrict_is_omitted() {
         let column = |column: &str, to: &str| -> Column {
-            let of = |text: &str| text.to_owned();
-            let place = (of("shop"), of("items"), of("fk"));
-            let rules = (of("RESTRICT"), of("CASCADE"));
-            (place.0, place.1, place.2, of(column), of("shop"), of("orders"), of(to), rules.0, rules.1)
+            let owned = |text: &str| text.to_owned();
+            let id = (owned("shop"), owned("items"), owned("fk"));
+            let rules = (owned("RESTRICT"), owned("CASCADE"));
+            (id.0, id.1, id.2, owned(column), owned("shop"), owned("orders"), owned(to), rules.0, rules.1)
         };
         let keys = group_columns(vec![column("a", "x"), column("b", "y")]);
         let [key] = keys.as_slice() else { panic!("{keys:?}") };

@@ -28,7 +28,7 @@ fn is_missing(data: &Path, file: &str) -> bool {
     fs::exists(data.join(file)).is_ok_and(|exists| !exists)
 }
 
-/// Only a restart recreates it.
+/// Only a restart recreates a missing index.
 pub fn lacks_index(data: &Path) -> bool {
     is_missing(data, INDEX)
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::options::normalize_name;
 
-/// As deep as the server follows `!include`.
+/// The server's own limit for nested `!include` directives.
 const MAX_INCLUDE_DEPTH: usize = 10;
 /// The groups that a server reads. Each may have a version suffix.
 const GROUPS: [&str; 6] = ["client-server", "galera", "mariadb", "mariadbd", "mysqld", "server"];
@@ -15,7 +15,7 @@ const GROUPS: [&str; 6] = ["client-server", "galera", "mariadb", "mariadbd", "my
 #[derive(Debug, PartialEq, Eq)]
 pub struct Set {
     pub file: PathBuf,
-    /// With underscores, and without `loose_`.
+    /// Normalized: with underscores, and without `loose_`.
     pub name: String,
     /// Empty for an option without a value.
     pub value: String,
@@ -43,7 +43,7 @@ impl OptionFiles {
 
     /// The last occurrence of an option, which takes effect.
     pub fn last(&self, name: &str) -> Option<&Set> {
-        self.options.iter().rfind(|set| set.name == name)
+        self.options.iter().rfind(|option| option.name == name)
     }
 
     /// Whether a file in this directory would be read.
@@ -53,22 +53,22 @@ impl OptionFiles {
 
     fn follow(&mut self, file: &Path, depth: usize) {
         // Comments may be in any encoding.
-        let (Some(deeper), Ok(bytes)) = (depth.checked_sub(1), fs::read(file)) else { return };
-        let mut of_server = false;
+        let (Some(remaining_depth), Ok(bytes)) = (depth.checked_sub(1), fs::read(file)) else { return };
+        let mut in_server_group = false;
         for line in String::from_utf8_lossy(&bytes).lines().map(str::trim) {
             if let Some(directory) = line.strip_prefix("!includedir") {
                 self.directories.push(directory.trim().into());
                 let entries = fs::read_dir(directory.trim()).into_iter().flatten().flatten().map(|e| e.path());
                 let mut files: Vec<_> = entries.filter(|p| p.extension().is_some_and(|e| e == "cnf")).collect();
                 files.sort();
-                files.iter().for_each(|file| self.follow(file, deeper));
+                files.iter().for_each(|file| self.follow(file, remaining_depth));
             } else if let Some(other) = line.strip_prefix("!include") {
-                self.follow(Path::new(other.trim()), deeper);
+                self.follow(Path::new(other.trim()), remaining_depth);
             } else if let Some((group, _)) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
                 let group = group.trim().to_ascii_lowercase();
-                of_server = is_server_group(&group);
+                in_server_group = is_server_group(&group);
                 self.others.extend(is_other_server_group(&group).then(|| (file.to_owned(), group)));
-            } else if of_server && line.starts_with(|c: char| c.is_ascii_alphabetic()) {
+            } else if in_server_group && line.starts_with(|c: char| c.is_ascii_alphabetic()) {
                 let (name, value) = line.split_once('=').unwrap_or((bare_value(line), ""));
                 let name = normalize_name(name);
                 self.options.push(Set { file: file.to_owned(), name, value: bare_value(value.trim()).to_owned() });
@@ -79,9 +79,9 @@ impl OptionFiles {
 
 fn is_server_group(group: &str) -> bool {
     // Versions below 10 are MySQL's.
-    let ours =
+    let is_mariadb =
         |version: &str| version.split('.').next().and_then(|major| major.parse().ok()).is_some_and(|m: u32| m >= 10);
-    GROUPS.contains(&group.rsplit_once('-').filter(|(_, version)| ours(version)).map_or(group, |(name, _)| name))
+    GROUPS.contains(&group.rsplit_once('-').filter(|(_, version)| is_mariadb(version)).map_or(group, |(name, _)| name))
 }
 
 /// Whether this is an instance's group for `mariadb@.service`, `mysqld@.service` or `mysqld_multi`.
@@ -102,14 +102,15 @@ mod tests {
 
     #[test]
     fn the_last_value_in_a_server_group_wins() {
-        let made = tempfile::tempdir().unwrap();
-        let (top, directory) = (made.path().join("my.cnf"), made.path().join("my.cnf.d"));
+        let root = tempfile::tempdir().unwrap();
+        let (top, directory) = (root.path().join("my.cnf"), root.path().join("my.cnf.d"));
         fs::create_dir(&directory).unwrap();
         let text =
             format!("[mysqld]\r\ndatadir=/first\r\n!includedir {}/\r\n!include {}", directory.display(), top.display());
         fs::write(&top, text).unwrap();
-        let last = |name: &str| OptionFiles::read(std::slice::from_ref(&top)).last(name).map(|set| set.value.clone());
-        assert_eq!(last("datadir").as_deref(), Some("/first"), "a file that includes itself has an end");
+        let last =
+            |name: &str| OptionFiles::read(std::slice::from_ref(&top)).last(name).map(|option| option.value.clone());
+        assert_eq!(last("datadir").as_deref(), Some("/first"), "a recursive include terminates");
         fs::write(&top, format!("[mysqld]\ndatadir=/first\n!includedir {}/", directory.display())).unwrap();
 
         fs::write(
@@ -123,11 +124,12 @@ mod tests {
         )
         .unwrap();
         fs::write(directory.join("c.cnf.old"), "[mysqld]\ndatadir=/no\n").unwrap();
-        let read = OptionFiles::read(std::slice::from_ref(&top));
-        let set = Set { file: directory.join("a.cnf"), name: "datadir".to_owned(), value: "/data/my sql".to_owned() };
-        assert_eq!(read.last("datadir"), Some(&set));
-        assert!(read.includes(&directory) && !read.includes(made.path()));
-        assert_eq!(read.others, [(directory.join("b.cnf"), "mysqld.other".to_owned())]);
+        let parsed = OptionFiles::read(std::slice::from_ref(&top));
+        let option =
+            Set { file: directory.join("a.cnf"), name: "datadir".to_owned(), value: "/data/my sql".to_owned() };
+        assert_eq!(parsed.last("datadir"), Some(&option));
+        assert!(parsed.includes(&directory) && !parsed.includes(root.path()));
+        assert_eq!(parsed.others, [(directory.join("b.cnf"), "mysqld.other".to_owned())]);
         assert_eq!((last("socket"), last("skip_networking").as_deref()), (None, Some("")));
     }
 }

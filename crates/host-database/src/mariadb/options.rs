@@ -9,23 +9,23 @@ pub struct Options(String);
 impl Options {
     /// Reads the installed server's options. Empty if no server is installed.
     pub fn read() -> Self {
-        let read = command::run("my_print_defaults", &["--mysqld"], command::DEFAULT_TIMEOUT);
-        Self(read.map(|o| o.stdout).unwrap_or_default())
+        let output = command::run("my_print_defaults", &["--mysqld"], command::DEFAULT_TIMEOUT);
+        Self(output.map(|o| o.stdout).unwrap_or_default())
     }
 
     /// The last value of an option, which takes effect. `name` has underscores. An option without a value is `ON`.
     pub fn last(&self, name: &str) -> Option<&str> {
         self.0.lines().rev().find_map(|line| {
             let option = line.trim().strip_prefix("--")?;
-            let (written, value) = option.split_once('=').unwrap_or((option, "ON"));
-            (normalize_name(written) == name).then_some(value)
+            let (raw_name, value) = option.split_once('=').unwrap_or((option, "ON"));
+            (normalize_name(raw_name) == name).then_some(value)
         })
     }
 }
 
 /// An option's name in lower case, with underscores, and without `loose_`.
-pub(super) fn normalize_name(written: &str) -> String {
-    let name = written.trim().to_ascii_lowercase().replace('-', "_");
+pub(super) fn normalize_name(raw_name: &str) -> String {
+    let name = raw_name.trim().to_ascii_lowercase().replace('-', "_");
     name.strip_prefix("loose_").unwrap_or(&name).to_owned()
 }
 
@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_value_wins_in_either_spelling() {
+    fn the_last_value_wins_with_dashes_or_underscores_in_the_name() {
         let options =
             Options("--port=3306\n--lower_case_table_names=0\n--lower-case-table-names=1\n--event-scheduler\n".into());
         assert_eq!(options.last("lower_case_table_names"), Some("1"));

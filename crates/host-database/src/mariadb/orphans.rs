@@ -13,7 +13,7 @@ use wire::Note;
 
 use super::{Session, SessionError};
 
-/// Retransmissions or keepalive probes. Either takes about six seconds.
+/// A peer counts as dead after this many retransmissions or keepalive probes, which take about six seconds.
 const MAX_UNANSWERED: u32 = 5;
 const SESSIONS: &str =
     "SELECT ID, HOST FROM information_schema.PROCESSLIST WHERE COMMAND NOT IN ('Killed', 'Binlog Dump')";

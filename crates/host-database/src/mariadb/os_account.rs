@@ -5,11 +5,11 @@
 /// Reads `/etc/passwd`, where the server finds the user too. The C library's lookup loads code at run time, which a
 /// static binary should avoid.
 pub(super) fn account() -> Option<String> {
-    let own = rustix::process::geteuid().as_raw();
+    let uid = rustix::process::geteuid().as_raw();
     let users = std::fs::read_to_string("/etc/passwd").ok()?;
     users.lines().find_map(|line| {
         let mut fields = line.split(':');
         let name = fields.next()?;
-        (fields.nth(1)?.parse() == Ok(own)).then(|| name.to_owned())
+        (fields.nth(1)?.parse() == Ok(uid)).then(|| name.to_owned())
     })
 }

@@ -16,7 +16,8 @@ const WITHOUT_SOCKET: &str = "SELECT IFNULL(JSON_VALUE(Priv, '$.plugin'), 'mysql
     IFNULL(JSON_VALUE(Priv, '$.authentication_string'), '') FROM mysql.global_priv \
     WHERE User = 'root' AND Host = 'localhost' AND Priv NOT LIKE '%unix_socket%'";
 
-/// Connects, as the server's own account if root is denied. Otherwise a healthy server would count as unresponsive.
+/// Connects, and falls back to the server's own account if root is denied. Otherwise a healthy server would count as
+/// unresponsive.
 pub(super) fn connect(options: OptsBuilder, socket: &str) -> mysql::Result<Conn> {
     match Conn::new(options.clone()) {
         Err(mysql::Error::MySqlError(error)) if [1045, 1698].contains(&error.code) && geteuid().is_root() => {

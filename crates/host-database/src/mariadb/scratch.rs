@@ -15,7 +15,7 @@ use super::{DATA, Session, time_zone};
 /// A scratch server has nothing to recover.
 const START_TIMEOUT: Duration = Duration::from_secs(120);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// It cannot reach the live server, and yields to it.
+/// Unit properties that isolate the scratch server from the live one, and give it a lower priority.
 const SANDBOX: [&str; 10] = [
     "PrivateNetwork=yes",
     "PrivateTmp=yes",
@@ -34,7 +34,7 @@ const OPTIONS: [&str; 8] = [
     "--skip-slave-start",
     "--wsrep-on=OFF",
     "--event-scheduler=OFF",
-    // It never has to survive a crash, so it does not wait for the disk.
+    // A scratch server never has to survive a crash, so it does not wait for the disk.
     "--innodb-flush-log-at-trx-commit=0",
     "--innodb-doublewrite=OFF",
     "--loose-innodb-flush-method=nosync",
@@ -50,9 +50,9 @@ pub struct Launch<'a> {
     pub properties: &'a [String],
     /// Additional options of the server.
     pub options: &'a [String],
-    /// The limit for each statement of the returned session.
+    /// The timeout for each statement of the returned session.
     pub limit: Duration,
-    /// The error if the server does not start. It gets the argument `error`.
+    /// The error if the server does not start. The cause is added as the argument `error`.
     pub failure: Note,
 }
 
@@ -83,10 +83,10 @@ impl Instance {
     /// The unit property that creates the system tables before the server starts. The options must not contain spaces.
     pub fn initialization(&self, options: &[String]) -> String {
         // The unit already runs as the server's user.
-        let usual = INSTALL_DB[1..].iter().filter(|option| !option.starts_with("--user="));
-        let options: Vec<&str> = usual.copied().chain(options.iter().map(String::as_str)).collect();
-        let program = format!("{} {} --no-defaults", image::ENV_PROGRAM, INSTALL_DB[0]);
-        format!("ExecStartPre={program} --datadir={} {}", self.data().display(), options.join(" "))
+        let defaults = INSTALL_DB[1..].iter().filter(|option| !option.starts_with("--user="));
+        let options: Vec<&str> = defaults.copied().chain(options.iter().map(String::as_str)).collect();
+        let command_line = format!("{} {} --no-defaults", image::ENV_PROGRAM, INSTALL_DB[0]);
+        format!("ExecStartPre={command_line} --datadir={} {}", self.data().display(), options.join(" "))
     }
 
     pub fn start(&self, launch: Launch<'_>) -> Result<Session, Error> {

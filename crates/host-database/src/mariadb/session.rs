@@ -38,33 +38,32 @@ impl From<Conn> for Session {
 }
 
 impl Session {
-    /// Connects as this process's operating system user. If clients have taken all connections, uses the [`Reserve`],
-    /// if there is one.
-    pub fn open(limit: Duration) -> Result<Self, SessionError> {
-        match (Self::open_at(SOCKET, limit), RESERVE.get()) {
-            (Err(SessionError::TooMany), Some(reserve)) => Self::open_reserved(reserve, limit),
+    /// Connects as this process's operating system user. If clients have taken all connections, uses the login from
+    /// [`set_reserved_login`], if there is one.
+    pub fn open(timeout: Duration) -> Result<Self, SessionError> {
+        match (Self::open_at(SOCKET, timeout), RESERVE.get()) {
+            (Err(SessionError::TooMany), Some(reserve)) => Self::open_reserved(reserve, timeout),
             (opened, _) => opened,
         }
     }
 
-    /// Connects to the server at this socket.
-    pub fn open_at(socket: &str, limit: Duration) -> Result<Self, SessionError> {
-        Self::open_with_packet(socket, limit, 1 << 20)
+    pub fn open_at(socket: &str, timeout: Duration) -> Result<Self, SessionError> {
+        Self::open_with_packet(socket, timeout, 1 << 20)
     }
 
     /// A local session that accepts rows of any size that the server can send.
-    pub fn open_for_large_rows(limit: Duration) -> Result<Self, SessionError> {
-        Self::open_with_packet(SOCKET, limit, 1 << 30)
+    pub fn open_for_large_rows(timeout: Duration) -> Result<Self, SessionError> {
+        Self::open_with_packet(SOCKET, timeout, 1 << 30)
     }
 
     /// Connects to the server at this socket, for statements and rows of up to `packet` bytes.
-    pub fn open_with_packet(socket: &str, limit: Duration, packet: usize) -> Result<Self, SessionError> {
+    pub fn open_with_packet(socket: &str, timeout: Duration, packet: usize) -> Result<Self, SessionError> {
         let options = OptsBuilder::new()
             .socket(Some(socket))
             .user(account())
             .prefer_socket(false)
-            .read_timeout(Some(limit))
-            .write_timeout(Some(limit))
+            .read_timeout(Some(timeout))
+            .write_timeout(Some(timeout))
             // Otherwise the library would query the server for it, which might refuse.
             .max_allowed_packet(Some(packet))
             // With another global value, heartbeats would never commit, and health checks would read an old snapshot.
@@ -81,25 +80,25 @@ impl Session {
         self.connection
     }
 
-    /// Returns the persistent session in `place`, which is opened if necessary and replaced periodically. Callers must
+    /// Returns the persistent session in `slot`, which is opened if necessary and replaced periodically. Callers must
     /// not leave state in it.
-    pub fn reuse_or_open(place: &mut Option<Self>, limit: Duration) -> Result<&mut Self, SessionError> {
-        place.take_if(|session| session.has_timed_out);
-        let session = match place {
+    pub fn reuse_or_open(slot: &mut Option<Self>, timeout: Duration) -> Result<&mut Self, SessionError> {
+        slot.take_if(|session| session.has_timed_out);
+        let session = match slot {
             Some(session) => session,
-            none => none.insert(Self::open(limit)?),
+            none => none.insert(Self::open(timeout)?),
         };
         session.uses += 1;
         if session.uses > MAX_USES {
-            session.renew(limit)?;
+            session.renew(timeout)?;
         }
         Ok(session)
     }
 
-    /// Reconnects. Keeps this connection if the server refuses a new one. Fails if the server does not respond to the
-    /// new connection: it is then hung, even if it still serves existing sessions.
-    pub fn renew(&mut self, limit: Duration) -> Result<(), SessionError> {
-        match Self::open(limit) {
+    /// Keeps this connection if the server refuses a new one. Fails if the server does not respond to the new
+    /// connection: it is then hung, even if it still serves existing sessions.
+    pub fn renew(&mut self, timeout: Duration) -> Result<(), SessionError> {
+        match Self::open(timeout) {
             Ok(next) => *self = next,
             Err(SessionError::Unresponsive(why)) => return Err(SessionError::Unresponsive(why)),
             Err(_) => self.uses = 0,
@@ -127,7 +126,7 @@ impl Session {
         Ok(self.connection.affected_rows())
     }
 
-    /// Sets session variables to SQL values for the duration of `work`. Nested calls must name other variables.
+    /// Sets session variables to SQL values for the duration of `work`. Nested calls must set other variables.
     pub fn with_settings<T, E: From<SessionError>>(
         &mut self,
         settings: &[(&str, &str)],
@@ -155,7 +154,7 @@ impl Session {
         Ok(result?)
     }
 
-    /// Rows with named columns, names in lower case; NULL is left out.
+    /// Each row as a map from lower-case column name to value. NULL values are omitted.
     pub fn named(&mut self, query: &str) -> Result<Vec<BTreeMap<String, String>>, SessionError> {
         let rows: Vec<mysql::Row> = self.rows(query)?;
         let named = |row: mysql::Row| {
@@ -183,8 +182,8 @@ impl Session {
     /// The number of open connections, and `max_connections`.
     pub fn connections(&mut self) -> Result<(u64, u64), SessionError> {
         let limit = self.first("SELECT @@GLOBAL.max_connections")?.unwrap_or(0);
-        let taken = self.status("Threads\\_connected")?.into_values().find_map(|v| v.parse().ok());
-        Ok((taken.unwrap_or(0), limit))
+        let used = self.status("Threads\\_connected")?.into_values().find_map(|v| v.parse().ok());
+        Ok((used.unwrap_or(0), limit))
     }
 
     /// Whether `read_only` is off.
@@ -202,7 +201,7 @@ pub fn set_reserved_login(reserve: ReservedAccess) {
 
 impl Session {
     /// Connects to a server's extra port, with a certificate.
-    pub fn open_reserved(reserve: &ReservedAccess, limit: Duration) -> Result<Self, SessionError> {
+    pub fn open_reserved(reserve: &ReservedAccess, timeout: Duration) -> Result<Self, SessionError> {
         let identity = ClientIdentity::new(reserve.certificate.clone(), reserve.key.clone());
         let tls = SslOpts::default().with_root_cert_path(Some(reserve.ca.clone())).with_client_identity(Some(identity));
         let options = OptsBuilder::new()
@@ -211,9 +210,9 @@ impl Session {
             .user(Some(&reserve.account))
             .ssl_opts(Some(tls))
             .prefer_socket(false)
-            .tcp_connect_timeout(Some(limit))
-            .read_timeout(Some(limit))
-            .write_timeout(Some(limit))
+            .tcp_connect_timeout(Some(timeout))
+            .read_timeout(Some(timeout))
+            .write_timeout(Some(timeout))
             .max_allowed_packet(Some(1 << 20));
         Ok(Conn::new(options)?.into())
     }
@@ -236,8 +235,8 @@ pub(crate) fn first<R: FromRow>(connection: &mut Conn, query: &str) -> mysql::Re
 }
 
 /// Flattens the library's result for a single row, so that a conversion failure is an ordinary error.
-pub(crate) fn found<R>(answer: mysql::Result<Option<Result<R, FromRowError>>>) -> mysql::Result<Option<R>> {
-    Ok(answer?.transpose()?)
+pub(crate) fn found<R>(result: mysql::Result<Option<Result<R, FromRowError>>>) -> mysql::Result<Option<R>> {
+    Ok(result?.transpose()?)
 }
 
 pub fn writable() -> ProbeResult {
@@ -247,8 +246,8 @@ pub fn writable() -> ProbeResult {
     }
 }
 
-fn evaluate_writable(answer: Result<bool, SessionError>) -> ProbeResult {
-    match answer {
+fn evaluate_writable(result: Result<bool, SessionError>) -> ProbeResult {
+    match result {
         Ok(true) => ProbeResult::good(),
         Ok(false) => ProbeResult::bad(Note::new("database-read-only")),
         Err(error) => ProbeResult::bad(error.note()),
@@ -265,9 +264,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn read_only_is_a_number_or_a_word() {
-        let open = ["0", "1", "OFF", "ON", "NO_LOCK", "NO_LOCK_NO_ADMIN", ""].map(takes_writes);
-        assert_eq!(open, [true, false, true, false, false, false, false]);
+    fn numeric_and_named_read_only_values_are_recognized() {
+        let allowed = ["0", "1", "OFF", "ON", "NO_LOCK", "NO_LOCK_NO_ADMIN", ""].map(takes_writes);
+        assert_eq!(allowed, [true, false, true, false, false, false, false]);
     }
 
     #[test]

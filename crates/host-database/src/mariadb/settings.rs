@@ -27,9 +27,10 @@ pub fn find_rejection(path: &Path, content: &str) -> Option<Note> {
     }
 }
 
-/// What the host lacks for otherwise valid settings. The server would notice that only when it starts.
+/// Finds a directory, disk space or time zone that valid settings need and the host lacks. The server would notice that
+/// only when it starts.
 fn unmet_requirement(content: &str, data: &Path) -> Option<Note> {
-    let of = |(name, value): (&str, &str)| match name {
+    let check = |(name, value): (&str, &str)| match name {
         "tmpdir" | "slave_load_tmpdir" | "secure_file_priv" => {
             let missing = value.split(':').find(|path| path.starts_with('/') && !Path::new(path).is_dir())?;
             Some(Note::new("settings-no-directory").with("setting", name).with("path", missing))
@@ -37,11 +38,11 @@ fn unmet_requirement(content: &str, data: &Path) -> Option<Note> {
         // The new log is written while the old one still exists.
         "innodb_log_file_size" => {
             let (wanted, free) = (parse_size(value)?, host_system::disk::usage_of_directory(data)?.free);
-            let same = fs::metadata(data.join("ib_logfile0")).is_ok_and(|log| log.len() == wanted);
+            let is_unchanged = fs::metadata(data.join("ib_logfile0")).is_ok_and(|log| log.len() == wanted);
             let note = Note::new("settings-no-room").with("setting", name).with("directory", data.display());
-            (wanted > free && !same).then(|| note.with("needed", wanted >> 20).with("free", free >> 20))
+            (wanted > free && !is_unchanged).then(|| note.with("needed", wanted >> 20).with("free", free >> 20))
         }
-        // A server that does not run may get the zones with its copy of the data.
+        // A stopped server may receive the time zone tables with its copy of the data.
         "default_time_zone" => {
             let zone = value.trim_matches(['"', '\'']);
             let query = format!("SELECT CONVERT_TZ(NOW(), '+00:00', {}) IS NULL", literal(zone));
@@ -51,7 +52,7 @@ fn unmet_requirement(content: &str, data: &Path) -> Option<Note> {
         }
         _ => None,
     };
-    content.lines().filter_map(|line| line.split_once(" = ")).find_map(of)
+    content.lines().filter_map(|line| line.split_once(" = ")).find_map(check)
 }
 
 /// Parses a size in an option file, such as `2G`.
@@ -94,38 +95,38 @@ fn refusal(cause: &str, error: &str) -> Error {
 
 fn try_settings(content: &str) -> Result<(), Error> {
     static TEMP_FILE_COUNTER: AtomicU32 = AtomicU32::new(0);
-    let trial =
+    let temp_file =
         format!("{TEMP_FILE_PREFIX}-{}-{}.cnf", std::process::id(), TEMP_FILE_COUNTER.fetch_add(1, Ordering::Relaxed));
-    host_system::resources::file::write_flag(Path::new(&trial), content)?;
+    host_system::resources::file::write_flag(Path::new(&temp_file), content)?;
     // In addition to the existing files, because a plugin that another file loads has settings of its own.
-    let read = command::run(
+    let output = command::run(
         SERVER,
-        &[&format!("--defaults-extra-file={trial}"), "--user=mysql", "--verbose", "--help"],
+        &[&format!("--defaults-extra-file={temp_file}"), "--user=mysql", "--verbose", "--help"],
         command::DEFAULT_TIMEOUT,
     );
-    let _ = fs::remove_file(&trial);
-    let read = read?;
-    let words = rejection_messages(&read.stderr);
-    if words.is_empty() && read.success {
+    let _ = fs::remove_file(&temp_file);
+    let output = output?;
+    let messages = rejection_messages(&output.stderr);
+    if messages.is_empty() && output.success {
         return Ok(());
     }
     // Ignore the messages that the server also prints without the new settings.
-    let before = command::run(SERVER, &["--user=mysql", "--verbose", "--help"], command::DEFAULT_TIMEOUT)?;
-    let known = rejection_messages(&before.stderr);
-    let new: Vec<String> = words.into_iter().filter(|line| !known.contains(line)).collect();
+    let baseline = command::run(SERVER, &["--user=mysql", "--verbose", "--help"], command::DEFAULT_TIMEOUT)?;
+    let baseline_messages = rejection_messages(&baseline.stderr);
+    let new: Vec<String> = messages.into_iter().filter(|line| !baseline_messages.contains(line)).collect();
     match new.join("; ") {
         new if !new.is_empty() => Err(refusal("other", &new)),
-        _ if read.success || !before.success => Ok(()),
-        _ => Err(refusal("other", read.stderr.trim())),
+        _ if output.success || !baseline.success => Ok(()),
+        _ => Err(refusal("other", output.stderr.trim())),
     }
 }
 
 /// The server's messages about settings that it rejects or adjusts. It logs some of them only as warnings.
 fn rejection_messages(stderr: &str) -> Vec<String> {
     const WARNINGS: [&str; 3] = ["wasn't recognized", "unique option prefix", "adjusted to"];
-    let about = |line: &&str| line.contains("[ERROR]") || WARNINGS.iter().any(|w| line.contains(w));
-    let words = |line: &str| line.split_once("] ").map_or(line, |(_, words)| words).trim().to_owned();
-    stderr.lines().filter(about).map(words).collect()
+    let is_rejection = |line: &&str| line.contains("[ERROR]") || WARNINGS.iter().any(|w| line.contains(w));
+    let message = |line: &str| line.split_once("] ").map_or(line, |(_, message)| message).trim().to_owned();
+    stderr.lines().filter(is_rejection).map(message).collect()
 }
 
 #[cfg(test)]
@@ -134,23 +135,23 @@ mod tests {
 
     #[test]
     fn missing_directories_and_disk_space_are_reported_before_a_start() {
-        let said = |content: &str| unmet_requirement(content, &std::env::temp_dir()).map(|note| note.code);
-        assert_eq!(said("[mariadbd]\ntmpdir = /:/nowhere\n").as_deref(), Some("settings-no-directory"));
-        assert_eq!(said("innodb_log_file_size = 9000t\n").as_deref(), Some("settings-no-room"));
-        assert_eq!(said("tmpdir = /\nsecure_file_priv = NULL\ninnodb_log_file_size = 1K\n"), None);
+        let note_code = |content: &str| unmet_requirement(content, &std::env::temp_dir()).map(|note| note.code);
+        assert_eq!(note_code("[mariadbd]\ntmpdir = /:/nowhere\n").as_deref(), Some("settings-no-directory"));
+        assert_eq!(note_code("innodb_log_file_size = 9000t\n").as_deref(), Some("settings-no-room"));
+        assert_eq!(note_code("tmpdir = /\nsecure_file_priv = NULL\ninnodb_log_file_size = 1K\n"), None);
     }
 
     #[test]
     fn unrelated_warnings_are_ignored() {
-        let said = "\
+        let stderr = "\
 2026-12-18 15:28:36 0 [Warning] Could not increase number of max_open_files to more than 20000 (request: 32533)
 2026-12-18 15:28:36 0 [ERROR] mariadbd: unknown variable 'slow_qery_log=ON'
 2026-12-18 15:28:37 0 [Warning] option 'slow_query_log': boolean value 'perhaps' wasn't recognized. Set to OFF.
 ";
         let expected = "mariadbd: unknown variable 'slow_qery_log=ON'; option 'slow_query_log': boolean value 'perhaps' \
                         wasn't recognized. Set to OFF.";
-        assert_eq!(rejection_messages(said).join("; "), expected);
-        assert!(rejection_messages(said.lines().next().unwrap()).is_empty());
+        assert_eq!(rejection_messages(stderr).join("; "), expected);
+        assert!(rejection_messages(stderr.lines().next().unwrap()).is_empty());
     }
 
     #[test]

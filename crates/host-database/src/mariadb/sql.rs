@@ -52,22 +52,27 @@ fn canonical_charset(charset: &str) -> String {
     charset.strip_prefix("utf8mb3").map_or_else(|| charset.to_owned(), |rest| format!("utf8{rest}"))
 }
 
-pub fn observe_schema(name: &str, charset: &str, collation: Option<&str>, held: bool) -> Result<Difference, Error> {
+pub fn observe_schema(
+    name: &str,
+    charset: &str,
+    collation: Option<&str>,
+    is_enforced: bool,
+) -> Result<Difference, Error> {
     let Some(mut connection) = connect()? else { return Ok(Difference::Missing) };
     let query = "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata \
                  WHERE schema_name = ?";
     let row: Option<(String, String)> = found(connection.exec_first_opt(query, (name,))).map_err(sql_error)?;
-    let Some((present, collated)) = row else { return Ok(Difference::Missing) };
+    let Some((present, present_collation)) = row else { return Ok(Difference::Missing) };
     let mut changes = Vec::new();
     if canonical_charset(&present) != canonical_charset(charset) {
         changes.push(change("charset", present, charset));
     }
     if let Some(collation) = collation
-        && canonical_charset(&collated) != canonical_charset(collation)
+        && canonical_charset(&present_collation) != canonical_charset(collation)
     {
-        changes.push(change("collation", collated, collation));
+        changes.push(change("collation", present_collation, collation));
     }
-    Ok(if held || changes.is_empty() { differs(changes) } else { Difference::Left(changes) })
+    Ok(if is_enforced || changes.is_empty() { differs(changes) } else { Difference::Left(changes) })
 }
 
 pub(crate) fn create_schema(name: &str, charset: &str, collation: Option<&str>) -> String {
@@ -140,27 +145,27 @@ fn auth_clause(auth: &SqlAuth) -> Result<(String, String), Error> {
     }
 }
 
-/// A grant's object, quoted. In `schema.*` the schema is a pattern: `_` and `%` stand for themselves only when escaped.
-/// A schema's name may have dots.
+/// A grant's object, quoted. In `schema.*` the schema is a pattern: `_` and `%` are literal only when escaped. A
+/// schema's name may have dots.
 fn object(on: &str) -> String {
     match on.rsplit_once('.') {
         Some(("*", "*")) => "*.*".to_owned(),
         Some((schema, "*")) => {
-            let literally = schema.replace('\\', "\\\\").replace('_', "\\_").replace('%', "\\%");
-            format!("{}.*", quote(&literally))
+            let escaped = schema.replace('\\', "\\\\").replace('_', "\\_").replace('%', "\\%");
+            format!("{}.*", quote(&escaped))
         }
         Some((schema, table)) => format!("{}.{}", quote(schema), quote(table)),
         None => quote(on),
     }
 }
 
-/// `(privileges, object)` in one canonical spelling.
+/// Normalizes a grant to `(privileges, object)`.
 fn canonical(privileges: &str, on: &str) -> (BTreeSet<String>, String) {
     let on = on.replace(['`', '\\'], "").to_lowercase();
     (privileges.split(',').map(|p| canonical_privilege(&p.trim().to_uppercase())).collect(), on)
 }
 
-/// A privilege by the name under which MariaDB shows it.
+/// Maps a privilege alias to the name that MariaDB shows.
 fn canonical_privilege(privilege: &str) -> String {
     match privilege {
         "ALL" => "ALL PRIVILEGES",
@@ -178,12 +183,12 @@ fn existing_grants(
     within: Option<&[String]>,
 ) -> Result<Vec<ExistingGrant>, Error> {
     let lines: Vec<String> = rows(connection, &format!("SHOW GRANTS FOR {account}")).map_err(sql_error)?;
-    let present = |line: &String| {
+    let parse = |line: &String| {
         let on = line.split_once(" ON ")?.1.split_once(" TO ")?.0.to_owned();
-        let ours = within.is_none_or(|schemas| concerns(&on, schemas));
-        ours.then_some(ExistingGrant { grant: parse_grant(line)?, on })
+        let is_managed = within.is_none_or(|schemas| concerns(&on, schemas));
+        is_managed.then_some(ExistingGrant { grant: parse_grant(line)?, on })
     };
-    Ok(lines.iter().filter_map(present).collect())
+    Ok(lines.iter().filter_map(parse).collect())
 }
 
 struct ExistingGrant {
@@ -200,29 +205,31 @@ fn concerns(on: &str, schemas: &[String]) -> bool {
         return true;
     };
     let schema = schema.replace('\u{0}', "`");
-    let reaches = |name: &str| if rest == ".*" { like(&schema, name) } else { schema == name };
+    let covers = |name: &str| if rest == ".*" { like(&schema, name) } else { schema == name };
     SYSTEM_SCHEMAS
         .into_iter()
         .chain([components::server::OWN_SCHEMA])
         .chain(schemas.iter().map(String::as_str))
-        .any(reaches)
+        .any(covers)
 }
 
-/// Whether a name fits a pattern of SQL's LIKE.
+/// Whether a name matches an SQL `LIKE` pattern.
 fn like(pattern: &str, name: &str) -> bool {
-    let mut pieces = pattern.chars();
-    match pieces.next() {
+    let mut symbols = pattern.chars();
+    match symbols.next() {
         None => name.is_empty(),
-        Some('%') => name.char_indices().map(|(i, _)| i).chain([name.len()]).any(|i| like(pieces.as_str(), &name[i..])),
-        Some(piece) => {
+        Some('%') => {
+            name.char_indices().map(|(i, _)| i).chain([name.len()]).any(|i| like(symbols.as_str(), &name[i..]))
+        }
+        Some(symbol) => {
             let mut characters = name.chars();
             let Some(character) = characters.next() else { return false };
-            let fits = match piece {
+            let is_match = match symbol {
                 '_' => true,
-                '\\' => pieces.next() == Some(character),
-                piece => piece == character,
+                '\\' => symbols.next() == Some(character),
+                symbol => symbol == character,
             };
-            fits && like(pieces.as_str(), characters.as_str())
+            is_match && like(symbols.as_str(), characters.as_str())
         }
     }
 }
@@ -264,14 +271,14 @@ pub fn observe_account(
     let present = existing_grants(&mut connection, &account, within)?;
     let present: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
     if present != wanted {
-        let shown = |grants: &BTreeSet<(BTreeSet<String>, String)>| {
+        let format_grants = |grants: &BTreeSet<(BTreeSet<String>, String)>| {
             let lines: Vec<_> = grants
                 .iter()
                 .map(|(p, on)| format!("{} ON {on}", p.iter().cloned().collect::<Vec<_>>().join(", ")))
                 .collect();
             lines.join("; ")
         };
-        changes.push(change("privileges", shown(&present), shown(&wanted)));
+        changes.push(change("privileges", format_grants(&present), format_grants(&wanted)));
     }
     Ok(differs(changes))
 }
@@ -288,7 +295,7 @@ pub fn apply_account(
     let (plugin, hash) = auth_clause(auth)?;
     let account = format!("{}@{}", quoted_string(user), quoted_string(host));
     let using = if hash.is_empty() { String::new() } else { format!(" USING {}", quoted_string(&hash)) };
-    // In the same statement: an account without its requirement never exists.
+    // `REQUIRE` is part of the same statement, so that the account never exists without it.
     let requires = match auth {
         SqlAuth::Certificate => " REQUIRE X509".to_owned(),
         SqlAuth::Subject(subject) => format!(" REQUIRE SUBJECT {}", quoted_string(subject)),
@@ -308,8 +315,8 @@ pub fn apply_account(
         // Fails if the account has no `GRANT OPTION`.
         let _ = connection.query_drop(format!("REVOKE GRANT OPTION ON {on} FROM {account}"));
     }
-    let there: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
-    for grant in grants.iter().filter(|g| !there.contains(&canonical(&g.privileges, &g.on))) {
+    let existing: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
+    for grant in grants.iter().filter(|g| !existing.contains(&canonical(&g.privileges, &g.on))) {
         apply_grant(&mut connection, grant, &account).map_err(sql_error)?;
     }
     Ok(())
@@ -344,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn grants_compare_whatever_their_spelling() {
+    fn grants_are_normalized_for_case_order_and_aliases() {
         let line = "GRANT SELECT, UPDATE ON `quorate`.`writer` TO `quorate`@`localhost`";
         assert_eq!(parse_grant(line), Some(canonical("update,select", "quorate.writer")));
         let line = "GRANT PROCESS, BINLOG MONITOR ON *.* TO `monitor`@`%` IDENTIFIED BY PASSWORD '*x'";
@@ -354,14 +361,14 @@ mod tests {
     }
 
     #[test]
-    fn a_schema_in_a_grant_is_no_pattern() {
+    fn wildcards_in_a_granted_schema_name_are_escaped() {
         assert_eq!(object("my_app.*"), "`my\\_app`.*");
         assert_eq!(object("quorate.writer"), "`quorate`.`writer`");
         assert_eq!(canonical("select", "`my\\_app`.*").1, "my_app.*");
     }
 
     #[test]
-    fn names_that_need_quotes_are_schemas_like_any_other() {
+    fn grants_support_schema_names_with_special_characters() {
         assert_eq!([object("web-shop.*"), object("a.b.*")], ["`web-shop`.*", "`a.b`.*"]);
         let line = "GRANT ALL PRIVILEGES ON `商店`.* TO `shop`@`%`";
         assert_eq!(parse_grant(line), Some(canonical("ALL PRIVILEGES", "商店.*")));
@@ -369,14 +376,14 @@ mod tests {
 
     #[test]
     fn grants_on_unmanaged_schemas_are_ignored() {
-        let file = ["web_shop".to_owned(), "a`b".to_owned()];
-        for ours in
+        let schemas = ["web_shop".to_owned(), "a`b".to_owned()];
+        for managed in
             ["*.*", r"`web\_shop`.*", "`web%`.*", "`%`.*", "`mysql`.`db`", "`a``b`.*", "PROCEDURE `web_shop`.`p`"]
         {
-            assert!(concerns(ours, &file), "{ours}");
+            assert!(concerns(managed, &schemas), "{managed}");
         }
-        for theirs in ["`商店`.*", "`web-shop2`.*", r"`web\_`.*", "`webXshop`.`t`", "FUNCTION `other`.`f`"] {
-            assert!(!concerns(theirs, &file), "{theirs}");
+        for unmanaged in ["`商店`.*", "`web-shop2`.*", r"`web\_`.*", "`webXshop`.`t`", "FUNCTION `other`.`f`"] {
+            assert!(!concerns(unmanaged, &schemas), "{unmanaged}");
         }
     }
 
@@ -386,8 +393,8 @@ mod tests {
             [canonical_charset("utf8mb3_bin"), canonical_charset("utf8mb4"), canonical_charset("utf8")],
             ["utf8_bin", "utf8mb4", "utf8"]
         );
-        let made = create_schema("a", "utf8", Some("utf8mb3_general_ci"));
-        assert_eq!(made, "CREATE DATABASE IF NOT EXISTS `a` CHARACTER SET utf8 COLLATE utf8_general_ci");
+        let statement = create_schema("a", "utf8", Some("utf8mb3_general_ci"));
+        assert_eq!(statement, "CREATE DATABASE IF NOT EXISTS `a` CHARACTER SET utf8 COLLATE utf8_general_ci");
     }
 
     #[test]

@@ -24,9 +24,9 @@ const START_MARKER: &str = " as process ";
 
 /// The error from the last start of the unit's server, if one is known.
 pub fn start_error(unit: &str) -> Option<String> {
-    let shown =
+    let properties =
         command::run("systemctl", &["show", "-p", "InvocationID,Result", "--", unit], command::DEFAULT_TIMEOUT).ok()?;
-    let property = |name: &str| shown.stdout.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('='));
+    let property = |name: &str| properties.stdout.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('='));
     let start = format!("_SYSTEMD_INVOCATION_ID={}", property("InvocationID").filter(|id| !id.is_empty())?);
     let journal = ["--no-pager", "-q", "-o", "cat", "-n", JOURNAL_LINES, &start];
     let journal = command::run("journalctl", &journal, command::DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default();
@@ -44,14 +44,14 @@ pub fn failure_log(unit: &str) -> String {
     (unit == UNIT).then(|| start_error(unit)).flatten().unwrap_or_else(|| journal_tail(unit))
 }
 
-/// Runs a verb on a unit that may be MariaDB's. A failure carries the [`failure_log`].
+/// Runs a systemctl command on a unit that may be MariaDB's. A failure carries the [`failure_log`].
 pub fn systemctl(verb: &str, unit: &str) -> Result<(), Error> {
     systemctl_with(&[verb], verb, unit, failure_log)
 }
 
 /// Why the server is not running, if its last start failed.
 pub fn start_failure_note() -> Option<Note> {
-    // Only root reads its log.
+    // Only root can read the server's log.
     let failed = rustix::process::geteuid().is_root() && unit::state(UNIT).is_ok_and(|s| s == "failed");
     let message = failed.then(|| start_error(UNIT)).flatten()?;
     Some(Note::new(code::DATABASE_NOT_STARTED).with("error", message))

@@ -21,7 +21,8 @@ pub fn pinned() -> Option<String> {
     fs::read_to_string(DROP_IN).ok()?.lines().find_map(|line| line.strip_prefix(SETTING)).map(str::to_owned)
 }
 
-/// Whether two zones have different offsets. Aliases of one zone do not; a zone that is not installed is assumed to.
+/// Whether two zones have different offsets. Aliases of one zone are equal. A zone that is not installed counts as
+/// different.
 pub fn differ(one: &str, other: &str) -> bool {
     let unknown = |name: &str| wire::database::time_zone::needs_file(name) && TimeZone::from_posix_tz(name).is_err();
     let instants = instants();
@@ -47,25 +48,28 @@ pub fn facts() -> ZoneFacts {
 
 /// The zone in which a server without [`DROP_IN`] starts.
 fn configured(host: &str) -> String {
-    let shown = command::run("systemctl", &["show", "-p", "Environment,RootDirectory", UNIT], command::DEFAULT_TIMEOUT);
-    let shown = shown.map(|output| output.stdout).unwrap_or_default();
-    let own = shown.split_whitespace().find_map(|word| word.trim_start_matches("Environment=").strip_prefix("TZ="));
-    // Units from before the drop-in see no zone files in an image.
+    let properties =
+        command::run("systemctl", &["show", "-p", "Environment,RootDirectory", UNIT], command::DEFAULT_TIMEOUT);
+    let properties = properties.map(|output| output.stdout).unwrap_or_default();
+    let unit_zone =
+        properties.split_whitespace().find_map(|field| field.trim_start_matches("Environment=").strip_prefix("TZ="));
+    // A unit that predates the drop-in cannot see the zone files if it runs in an image.
     let linked = fs::canonicalize(LOCALTIME).is_ok_and(|path| path.starts_with(ZONEINFO));
-    let blind = shown.contains("RootDirectory=/") && own.map_or(linked, wire::database::time_zone::needs_file);
-    if blind { UTC } else { own.unwrap_or(host) }.to_owned()
+    let lacks_zone_files =
+        properties.contains("RootDirectory=/") && unit_zone.map_or(linked, wire::database::time_zone::needs_file);
+    if lacks_zone_files { UTC } else { unit_zone.unwrap_or(host) }.to_owned()
 }
 
 fn installed(directory: &Path) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for entry in fs::read_dir(directory).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
-        // The others are tables, and duplicates such as `posix`.
+        // Lower-case entries are tables, and duplicates such as `posix`.
         if !name.starts_with(char::is_uppercase) {
             continue;
         }
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            names.extend(installed(&entry.path()).iter().map(|below| format!("{name}/{below}")));
+            names.extend(installed(&entry.path()).iter().map(|child| format!("{name}/{child}")));
         } else {
             names.insert(name);
         }
@@ -93,8 +97,8 @@ fn server_offsets(instants: &[i64]) -> Option<Vec<i32>> {
     row.split(' ').map(|offset| offset.parse().ok()).collect()
 }
 
-/// The first candidate with exactly these offsets. After a tzdata update there may be none: then the closest one that
-/// agrees on the last twelve, or else a fixed offset.
+/// The first candidate with exactly these offsets. After a tzdata update there may be none: the result is then the
+/// closest one that agrees on the last twelve months, or else a fixed offset.
 fn identify<'n>(observed: &[i32], instants: &[i64], candidates: impl Iterator<Item = &'n String>) -> String {
     if observed.iter().all(|offset| *offset == 0) {
         return UTC.to_owned();
@@ -121,7 +125,7 @@ fn identify<'n>(observed: &[i32], instants: &[i64], candidates: impl Iterator<It
     )
 }
 
-/// Never fails: other probes report a server that does not answer.
+/// Never fails: other probes report an unresponsive server.
 pub fn probe() -> ProbeResult {
     let year = OffsetDateTime::now_utc().year();
     let [january, july] = ["01", "07"].map(|month| {

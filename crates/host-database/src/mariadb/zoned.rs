@@ -33,7 +33,7 @@ pub struct ZonedTable {
     filter: String,
     /// The quoted names of all generated columns.
     computed: Vec<String>,
-    /// Only those that depend on the zone.
+    /// The generated columns that depend on the time zone.
     generated: Vec<Generated>,
 }
 
@@ -74,8 +74,8 @@ impl ZonedTable {
         self.generated.iter().any(|generated| generated.name == column)
     }
 
-    /// Creates an empty temporary table with these quoted columns, and returns its name. All of them accept NULL, so that it
-    /// keeps its meaning for a counter or a TIMESTAMP.
+    /// Creates an empty temporary table with these quoted columns, and returns its name. All columns are nullable, so
+    /// that NULL keeps its special meaning for an `AUTO_INCREMENT` or TIMESTAMP column.
     pub fn create_buffer(&self, session: &mut Session, columns: &[String]) -> Result<String, SessionError> {
         let (buffer, columns) = (format!("{}.{BUFFER}", self.schema), columns.join(", "));
         session.change(&format!("DROP TEMPORARY TABLE IF EXISTS {buffer}"))?;
@@ -87,7 +87,7 @@ impl ZonedTable {
         Ok(buffer)
     }
 
-    /// Makes the keyword `DEFAULT` mean in the temporary table what it means in this one. The server copies only constants.
+    /// Copies the non-constant column defaults to the temporary table. The server copies only constants.
     pub fn copy_defaults(&self, session: &mut Session, columns: &[String]) -> Result<(), SessionError> {
         let defaults: Vec<(String, String)> = session.rows(&format!(
             "SELECT COLUMN_NAME, IFNULL(COLUMN_DEFAULT, 'NULL') FROM information_schema.COLUMNS WHERE {} \
@@ -135,7 +135,7 @@ impl ZonedTable {
 
     /// The stored columns that were computed in another zone for some rows. The session's zone must be UTC.
     pub(super) fn foreign_columns(&self, session: &mut Session) -> Result<Vec<String>, SessionError> {
-        let mut foreign = Vec::new();
+        let mut columns = Vec::new();
         for Generated { name, expression, .. } in self.generated.iter().filter(|generated| generated.is_stored) {
             let query = format!("SELECT COUNT(*) FROM {} WHERE NOT ({name} <=> ({expression}))", self.name);
             session.change("START TRANSACTION READ ONLY")?;
@@ -145,10 +145,10 @@ impl ZonedTable {
             // A value that the column's type has rounded differs in every zone.
             let local = local?;
             if local > Some(0) && local != utc? {
-                foreign.push(name.clone());
+                columns.push(name.clone());
             }
         }
-        Ok(foreign)
+        Ok(columns)
     }
 }
 

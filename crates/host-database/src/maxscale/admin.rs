@@ -12,9 +12,9 @@ use ureq::http::{Method, Request};
 use wire::Note;
 use wire::database::maxscale::MaxscaleSettings;
 
-/// MaxScale's accounts are in a runtime directory, so each start resets the password to this published one.
+/// MaxScale's accounts are in a runtime directory, so each start resets the password to this documented default.
 const DEFAULT_PASSWORD: &str = "mariadb";
-/// The response for a few servers has some kilobytes.
+/// The response for a few servers is a few kilobytes.
 const MAX_BODY: u64 = 1 << 20;
 
 /// A member as MaxScale sees it.

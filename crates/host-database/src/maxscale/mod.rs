@@ -17,7 +17,7 @@ use self::admin::{Admin, AdminError, Server};
 /// Better than every priority in MaxScale's configuration file.
 const WRITER_PRIORITY: u64 = 1;
 
-/// What a member's agent reports.
+/// A member's role, as its agent reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Role {
     Writer,
@@ -32,7 +32,7 @@ enum Change<'a> {
     Maintenance(&'a str, bool),
 }
 
-/// One round of the agent.
+/// Updates MaxScale's priorities and maintenance flags once. The agent calls this periodically.
 pub fn follow_election(settings: &MaxscaleSettings) -> Result<(), Note> {
     let admin = Admin::new(settings)?;
     let servers = admin.servers()?;
@@ -46,11 +46,11 @@ pub fn follow_election(settings: &MaxscaleSettings) -> Result<(), Note> {
     Ok(())
 }
 
-/// MaxScale greets clients even if it can use no member, so only its own view shows whether it works.
+/// MaxScale accepts connections even if it can use no member, so only its own view shows whether it works.
 pub fn probe(settings: &MaxscaleSettings) -> ProbeResult {
     match Admin::new(settings).and_then(|admin| admin.servers()) {
         Ok(servers) => check_writer(&servers, || roles(settings)).map_or_else(ProbeResult::good, ProbeResult::bad),
-        // It still routes, so the virtual IP can stay.
+        // MaxScale still routes, so the virtual IP can stay.
         Err(error @ AdminError::Unauthorized) => ProbeResult { note: Some(error.into()), ..ProbeResult::good() },
         Err(AdminError::Failed(note)) => ProbeResult::bad(note),
     }
@@ -62,7 +62,7 @@ fn check_writer<'a>(servers: &[Server], roles: impl FnOnce() -> Vec<(&'a Maxscal
     is_cut_off.then(|| Note::new("maxscale-no-writer"))
 }
 
-/// Queries the members in parallel, so that a lost host delays no other.
+/// Queries the members in parallel, so that an unreachable host does not delay the others.
 fn roles(settings: &MaxscaleSettings) -> Vec<(&MaxscaleMember, Role)> {
     let role = |member: &MaxscaleMember| match http::get(&format!("http://{}/verdict/database", member.agent)) {
         Ok((200, _)) => Role::Writer,

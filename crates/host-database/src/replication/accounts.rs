@@ -30,19 +30,19 @@ const CANARY: &str =
 /// Creates the missing accounts and the heartbeat table. Only for the primary, because the statements are logged.
 pub fn ensure_accounts(site: &Site) -> Result<(), SessionError> {
     let mut session = Session::open(QUERY_TIMEOUT)?;
-    let known: Vec<String> = session
+    let existing: Vec<String> = session
         .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA)))?;
     // A running cluster whose heartbeat table was dropped keeps its log.
-    if known.is_empty() || !session.writable()? {
+    if existing.is_empty() || !session.writable()? {
         begin_log(&mut session)?;
     }
-    for address in site.addresses.values().filter(|a| !known.contains(&a.to_string())) {
+    for address in site.addresses.values().filter(|a| !existing.contains(&a.to_string())) {
         for statement in account(*address) {
             session.change(&statement)?;
         }
     }
-    let agent = format!("SELECT COUNT(*) FROM mysql.user WHERE User = {}", literal(AGENT_ACCOUNT));
-    if session.first::<u64>(&agent)? == Some(0) {
+    let agent_query = format!("SELECT COUNT(*) FROM mysql.user WHERE User = {}", literal(AGENT_ACCOUNT));
+    if session.first::<u64>(&agent_query)? == Some(0) {
         for statement in AGENT {
             session.change(statement)?;
         }
@@ -72,7 +72,7 @@ fn begin_log(session: &mut Session) -> Result<(), SessionError> {
 
 fn account(address: IpAddr) -> [String; 2] {
     let name = format!("{}@{}", literal(REPLICA), literal(&address.to_string()));
-    // One transaction each: an account without its requirement never exists. SELECT is for table checksums.
+    // One transaction each: the account never exists without `REQUIRE X509`. SELECT is for table checksums.
     [
         format!("CREATE USER IF NOT EXISTS {name} REQUIRE X509"),
         format!("GRANT REPLICATION SLAVE, SELECT ON *.* TO {name}"),

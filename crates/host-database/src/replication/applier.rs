@@ -1,7 +1,7 @@
 //! Detects a manual restart of the applier.
 //!
-//! It discards the relay log, and `sql_slave_skip_counter` or a changed position can make it skip acknowledged writes. All
-//! of that can happen between two inspections, or while the agent is stopped during a pause.
+//! Such a restart discards the relay log, and `sql_slave_skip_counter` or a changed position can make it skip
+//! acknowledged writes. All of that can happen between two inspections, or while the agent is stopped during a pause.
 
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
@@ -19,11 +19,11 @@ pub(super) struct Applier {
     pub process: PathBuf,
     /// The agent renews the instance before it restarts the applier itself.
     pub instance: String,
-    /// `None` while it is stopped.
+    /// The thread ID. `None` while the applier is stopped.
     pub thread: Option<u64>,
-    /// It has stopped with an error, possibly after a restart and a skip.
+    /// The applier has stopped with an error, possibly after a restart and a skip.
     pub has_failed: bool,
-    /// The last sequence number that it has applied.
+    /// The last sequence number that was applied.
     pub applied: u64,
 }
 
@@ -52,7 +52,7 @@ pub(super) fn track(data: &Path, current: Option<&Applier>) -> Result<(), Error>
     }
 }
 
-/// The next checkpoint, and after a manual restart the transactions among which a skip would have begun.
+/// The next checkpoint, and after a manual restart the range of sequence numbers in which a skip could have begun.
 fn compare(before: Option<&Checkpoint>, current: &Applier) -> (Option<Checkpoint>, Option<RangeInclusive<u64>>) {
     let before = before.filter(|it| it.applier.process == current.process);
     let is_manual = before.is_some_and(|it| it.stopped_manually || it.applier.instance == current.instance);

@@ -39,7 +39,7 @@ fn check_for_gaps(session: &mut Session, data: &Path) -> Result<(), Error> {
     let (_, applied) = binary_log::positions(session)?;
     let passed = divergence::suspect(data).map(|range| *range.start()..=applied.sequence().min(*range.end()));
     let Some(passed) = passed.filter(|range| !range.is_empty()) else { return Ok(()) };
-    // The applier does not log what it skips.
+    // The applier does not log the transactions that it skips.
     let (mut logged, mut previous) = (0, None);
     let precedes = |gtid: &Position| gtid.sequence() < *passed.start();
     scan(session, precedes, |gtid, _, _| {
@@ -114,7 +114,8 @@ fn scan(
 fn has_primarys_objects(replica: &mut Session) -> Result<bool, SessionError> {
     let Some(source) = replica.named("SHOW SLAVE STATUS")?.first().and_then(source_login) else { return Ok(false) };
     let objects = |session: &mut Session| session.rows::<(u8, Vec<u8>, Vec<u8>)>(OBJECTS).map(BTreeSet::from_iter);
-    // Otherwise an unreachable primary would keep this replica from following the next one.
+    // An error counts as a mismatch. Otherwise an unreachable primary would keep this replica from following the next
+    // one.
     let expected = Session::open_reserved(&source, QUERY_TIMEOUT).and_then(|mut primary| objects(&mut primary));
     Ok(expected.ok() == Some(objects(replica)?))
 }
@@ -142,9 +143,9 @@ fn effect(kind: &str, description: &str) -> Option<Effect> {
     {
         statement = rest;
     }
-    let words: Vec<_> = statement.split_whitespace().take(5).map(str::to_ascii_uppercase).collect();
-    let words: Vec<_> = words.iter().map(String::as_str).collect();
-    match words[..] {
+    let tokens: Vec<_> = statement.split_whitespace().take(5).map(str::to_ascii_uppercase).collect();
+    let tokens: Vec<_> = tokens.iter().map(String::as_str).collect();
+    match tokens[..] {
         ["FLUSH", _, ..] | ["ANALYZE" | "OPTIMIZE", "TABLE" | "TABLES", ..] | ["COMMIT"] => None,
         ["CREATE", "DATABASE" | "SCHEMA" | "TABLE" | "USER", "IF", "NOT", "EXISTS"] => Some(Effect::MayCreate),
         ["DROP", "DATABASE" | "SCHEMA" | "TABLE" | "USER", "IF", "EXISTS", _] => Some(Effect::MayDrop),

@@ -11,7 +11,7 @@ use crate::mariadb::{Session, SessionError, literal};
 pub(super) fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
     // The error follows the column definitions, so only reading the rows shows it.
     match session.named("SHOW BINLOG EVENTS IN 'no-such-log' LIMIT 0") {
-        // The repair restarts the server, so it needs a second proof.
+        // The repair restarts the server, so it needs a second check.
         Ok(_) => Ok(session.named("SHOW MASTER STATUS")?.is_empty()),
         Err(SessionError::Refused(_)) => Ok(false),
         Err(error) => Err(error),
@@ -39,7 +39,7 @@ pub(super) fn restart_after(session: &mut Session, sequence: u64) -> Result<(), 
     restart_at(session, &Position::at(server, sequence).max_per_domain(&logged).max_per_domain(&applied))
 }
 
-/// How far the log goes, and how far the server has applied a source's transactions.
+/// The GTID positions of the binary log and of the applied transactions.
 pub(super) fn positions(session: &mut Session) -> Result<(Position, Position), SessionError> {
     let (logged, applied): (String, String) =
         session.first("SELECT @@GLOBAL.gtid_binlog_pos, @@GLOBAL.gtid_slave_pos")?.unwrap_or_default();

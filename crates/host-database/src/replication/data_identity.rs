@@ -20,7 +20,7 @@ pub fn identity(data: &Path) -> Option<String> {
     }
 }
 
-/// Gives the directory a new identity, on disk when this returns.
+/// Gives the directory a new identity, and writes it durably.
 pub fn assign(data: &Path) -> Result<String, Error> {
     let identity = instance::random()?;
     let path = data.join(DATA_FILE);

@@ -11,9 +11,9 @@ use wire::Note;
 use wire::database::replication::{ERRANT, ROWS_DIFFER, SKIPPED};
 
 const ERRANT_MARKER: &str = "quorate-errant";
-/// The errant transaction has changed data.
+/// Marks an errant transaction that an audit has found to change data.
 const AUDITED_MARKER: &str = "quorate-errant-audited";
-/// The sequence numbers around an error or a manual restart of the applier.
+/// Stores the sequence numbers around an error or a manual restart of the applier.
 const SUSPECT_MARKER: &str = "quorate-apply-interrupted";
 const SKIPPED_MARKER: &str = "quorate-skipped";
 const TABLES_MARKER: &str = "quorate-rows-differ";
@@ -58,9 +58,10 @@ pub(super) fn suspect(data: &Path) -> Option<RangeInclusive<u64>> {
 
 /// Extends the range that awaits an audit.
 pub(super) fn record_suspect(data: &Path, range: RangeInclusive<u64>) -> Result<(), Error> {
-    let known = suspect(data);
-    let all = known.as_ref().map_or(range.clone(), |it| *it.start().min(range.start())..=*it.end().max(range.end()));
-    if known.as_ref() == Some(&all) { Ok(()) } else { json_file::publish(data.join(SUSPECT_MARKER), &all) }
+    let previous = suspect(data);
+    let merged =
+        previous.as_ref().map_or(range.clone(), |it| *it.start().min(range.start())..=*it.end().max(range.end()));
+    if previous.as_ref() == Some(&merged) { Ok(()) } else { json_file::publish(data.join(SUSPECT_MARKER), &merged) }
 }
 
 /// Records the result of an audit up to this sequence number.
@@ -74,7 +75,6 @@ pub(super) fn resolve_suspect(data: &Path, through: u64, is_complete: bool) -> R
     }
 }
 
-/// The tables that are known to differ.
 pub(super) fn tables(data: &Path) -> BTreeSet<String> {
     json_file::read(data.join(TABLES_MARKER)).unwrap_or_default()
 }
@@ -84,7 +84,7 @@ pub(super) fn record_tables(data: &Path, tables: &BTreeSet<String>) -> Result<()
     if tables.is_empty() { store::remove_if_present(&path) } else { json_file::publish(&path, tables) }
 }
 
-/// A promoted replica's data is the new reference.
+/// Removes all markers, because a promoted replica's data is the new reference.
 pub(super) fn clear(data: &Path) -> Result<(), Error> {
     [ERRANT_MARKER, AUDITED_MARKER, SUSPECT_MARKER, SKIPPED_MARKER, TABLES_MARKER]
         .iter()

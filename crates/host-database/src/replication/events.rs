@@ -2,8 +2,7 @@
 //!
 //! A replica marks every replicated event as `SLAVESIDE_DISABLED`, whether it was enabled or not, and a promotion does
 //! not change that. The primary therefore stores the events' states in the database, and its successor restores them.
-//! `originator` identifies an event's owner. The state of an event that this server owns is the one that the operator
-//! wants.
+//! `originator` identifies an event's owner. For an event that this server owns, the current state is the desired one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +32,7 @@ pub struct EventSyncState {
     warned: BTreeSet<Name>,
 }
 
-/// One event as this server has it.
+/// A row of `mysql.event`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Event {
     name: Name,
@@ -58,39 +57,39 @@ struct Changes<'e> {
     unknown: Vec<&'e Name>,
 }
 
-fn compare<'e>(events: &'e [Event], kept: &'e BTreeMap<Name, String>) -> Changes<'e> {
-    let mut work = Changes::default();
+fn compare<'e>(events: &'e [Event], stored: &'e BTreeMap<Name, String>) -> Changes<'e> {
+    let mut changes = Changes::default();
     for event in events {
-        match kept.get(&event.name) {
+        match stored.get(&event.name) {
             Some(status) if event.own && *status == event.status => {}
-            _ if event.own => work.keep.push(event),
-            Some(status) => work.put.push((event, status)),
-            None if event.status == REPLICA_DISABLED => work.unknown.push(&event.name),
+            _ if event.own => changes.keep.push(event),
+            Some(status) => changes.put.push((event, status)),
+            None if event.status == REPLICA_DISABLED => changes.unknown.push(&event.name),
             // In a clone of the previous primary, the event still has its original state.
-            None => work.put.push((event, &event.status)),
+            None => changes.put.push((event, &event.status)),
         }
     }
-    work.forget = kept.keys().filter(|name| !events.iter().any(|e| e.name == **name)).collect();
-    work
+    changes.forget = stored.keys().filter(|name| !events.iter().any(|e| e.name == **name)).collect();
+    changes
 }
 
 /// On a writable primary, restores the event states of the previous primary, and stores them for the next one.
-pub fn lead(session: &mut Session, epoch: u64, known: &mut EventSyncState) -> Result<(), SessionError> {
-    if known.epoch != Some(epoch) {
-        *known = EventSyncState::default();
-        let there = "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME IN \
+pub fn lead(session: &mut Session, epoch: u64, state: &mut EventSyncState) -> Result<(), SessionError> {
+    if state.epoch != Some(epoch) {
+        *state = EventSyncState::default();
+        let count_tables = "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME IN \
             ('events', 'event_scheduler')";
-        if session.first::<u64>(there)? != Some(2) {
+        if session.first::<u64>(count_tables)? != Some(2) {
             session.change("CREATE DATABASE IF NOT EXISTS quorate")?;
             TABLES.iter().try_for_each(|table| session.change(table).map(drop))?;
         }
-        known.epoch = Some(epoch);
+        state.epoch = Some(epoch);
     }
     let events = read_events(session)?;
-    let kept = stored_states(session)?;
-    let work = compare(&events, &kept);
-    for (event, status) in work.put {
-        if known.failed.contains(&event.name) {
+    let stored = stored_states(session)?;
+    let changes = compare(&events, &stored);
+    for (event, status) in changes.put {
+        if state.failed.contains(&event.name) {
             continue;
         }
         match set_status(session, event, status) {
@@ -98,19 +97,19 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut EventSyncState) -> Re
                 tracing::info!(event = ?event.name, status, "restored a scheduled event to its state on the previous primary")
             }
             Err(SessionError::Refused(why)) => {
-                known.failed.insert(event.name.clone());
+                state.failed.insert(event.name.clone());
                 tracing::warn!(event = ?event.name, status, %why, "cannot restore the state of a scheduled event");
             }
             Err(error) => return Err(error),
         }
     }
-    work.keep.into_iter().try_for_each(|event| store_state(session, event))?;
-    for (schema, name) in work.forget {
+    changes.keep.into_iter().try_for_each(|event| store_state(session, event))?;
+    for (schema, name) in changes.forget {
         let (schema, name) = (literal(schema), literal(name));
         session.change(&format!("DELETE FROM quorate.events WHERE of_schema = {schema} AND name = {name}"))?;
     }
-    for name in work.unknown {
-        if known.warned.insert(name.clone()) {
+    for name in changes.unknown {
+        if state.warned.insert(name.clone()) {
             tracing::warn!(event = ?name, "the previous state of this scheduled event is unknown: it stays disabled until `ALTER EVENT … ENABLE`");
         }
     }
@@ -142,17 +141,17 @@ fn stored_states(session: &mut Session) -> Result<BTreeMap<Name, String>, Sessio
 }
 
 /// Gives the events of a restored schema the states that they had on the primary, because the backup may be from a
-/// replica, where none is enabled. With `off`, disables all of them. Returns the events whose state is unknown, which
-/// stay disabled.
-pub fn restore(session: &mut Session, schema: &str, off: bool) -> Result<Vec<String>, SessionError> {
-    let kept = match stored_states(session) {
+/// replica, where none is enabled. With `disable_all`, disables them all. Returns the events whose state is unknown,
+/// which stay disabled.
+pub fn restore(session: &mut Session, schema: &str, disable_all: bool) -> Result<Vec<String>, SessionError> {
+    let stored = match stored_states(session) {
         Err(SessionError::Missing(_)) => BTreeMap::new(),
         other => other?,
     };
     let mut unknown = Vec::new();
     for event in read_events(session)?.iter().filter(|e| e.name.0 == schema) {
-        let status = match kept.get(&event.name) {
-            _ if off => "DISABLED",
+        let status = match stored.get(&event.name) {
+            _ if disable_all => "DISABLED",
             Some(status) => status,
             None if event.status == REPLICA_DISABLED => {
                 unknown.push(event.name.1.clone());
@@ -167,7 +166,7 @@ pub fn restore(session: &mut Session, schema: &str, off: bool) -> Result<Vec<Str
     Ok(unknown)
 }
 
-/// Changes an event's state and nothing else of it.
+/// Changes only an event's state.
 fn set_status(session: &mut Session, event: &Event, status: &str) -> Result<(), SessionError> {
     session.change(&format!(
         "SET SESSION character_set_client = {}, collation_connection = {}",
@@ -182,32 +181,32 @@ fn set_status(session: &mut Session, event: &Event, status: &str) -> Result<(), 
 
 /// Sets `event_scheduler` as on the previous primary if it was changed manually there, and otherwise as configured.
 fn restore_scheduler(session: &mut Session, epoch: u64) -> Result<(), SessionError> {
-    let runs = session.first::<String>("SELECT @@GLOBAL.event_scheduler")?.is_some_and(|s| s == "ON");
+    let is_running = session.first::<String>("SELECT @@GLOBAL.event_scheduler")?.is_some_and(|s| s == "ON");
     let last = "SELECT epoch, configured, runs FROM quorate.event_scheduler WHERE id = 1";
     let last = session.first::<(u64, bool, bool)>(last)?;
     let (configured, wanted) = match last {
-        Some((of, configured, before)) if of == epoch => {
-            if before == runs {
+        Some((stored_epoch, configured, before)) if stored_epoch == epoch => {
+            if before == is_running {
                 return Ok(());
             }
-            (configured, runs)
+            (configured, is_running)
         }
         last => {
             let configured = self::is_scheduler_configured();
             let wanted = match last {
-                Some((_, before, by_hand)) if before != by_hand => by_hand,
+                Some((_, before, was_running)) if before != was_running => was_running,
                 Some(_) => configured,
                 // The scheduler was enabled manually before any state was stored, so it stays on.
-                None => configured || runs,
+                None => configured || is_running,
             };
             (configured, wanted)
         }
     };
-    if wanted != runs {
-        let word = if wanted { "ON" } else { "OFF" };
+    if wanted != is_running {
+        let value = if wanted { "ON" } else { "OFF" };
         // The condition skips the change if this server has just been demoted.
         session.change(&format!(
-            "BEGIN NOT ATOMIC IF @@GLOBAL.read_only IN ('0', 'OFF') THEN SET GLOBAL event_scheduler = {word}; END IF; END"
+            "BEGIN NOT ATOMIC IF @@GLOBAL.read_only IN ('0', 'OFF') THEN SET GLOBAL event_scheduler = {value}; END IF; END"
         ))?;
     }
     let (configured, wanted) = (u8::from(configured), u8::from(wanted));
@@ -233,12 +232,12 @@ pub fn hand_over(session: &mut Session) -> Result<(), SessionError> {
 
 /// Stores the states of this server's own events for the next primary. Returns whether the state table exists.
 pub fn remember(session: &mut Session) -> Result<bool, SessionError> {
-    let kept = match stored_states(session) {
+    let stored = match stored_states(session) {
         Err(SessionError::Missing(_)) => return Ok(false),
         other => other?,
     };
     let events = read_events(session)?;
-    compare(&events, &kept).keep.into_iter().try_for_each(|event| store_state(session, event))?;
+    compare(&events, &stored).keep.into_iter().try_for_each(|event| store_state(session, event))?;
     Ok(true)
 }
 
@@ -251,14 +250,14 @@ pub fn stop_scheduler(session: &mut Session) -> Result<(), SessionError> {
 }
 
 fn alter(Event { name: (schema, name), definer, .. }: &Event, status: &str) -> String {
-    let does = match status {
+    let clause = match status {
         "ENABLED" => "ENABLE",
         REPLICA_DISABLED => "DISABLE ON SLAVE",
         _ => "DISABLE",
     };
     // Without an explicit definer, the event would run as the account that alters it.
     let (user, host) = definer.rsplit_once('@').unwrap_or((definer, "%"));
-    format!("ALTER DEFINER = {}@{} EVENT {}.{} {does}", literal(user), literal(host), quote(schema), quote(name))
+    format!("ALTER DEFINER = {}@{} EVENT {}.{} {clause}", literal(user), literal(host), quote(schema), quote(name))
 }
 
 /// Whether the server's settings switch the scheduler on.
@@ -295,7 +294,7 @@ mod tests {
             event("same", "ENABLED", true),
         ];
         let name = |name: &str| ("app".to_owned(), name.to_owned());
-        let kept: BTreeMap<Name, String> = [
+        let stored: BTreeMap<Name, String> = [
             ("runs", "ENABLED"),
             ("off", "DISABLED"),
             ("switched-off", "ENABLED"),
@@ -304,19 +303,19 @@ mod tests {
         ]
         .map(|(n, status)| (name(n), status.to_owned()))
         .into();
-        let work = compare(&events, &kept);
-        assert_eq!(work.put, [(&events[0], "ENABLED"), (&events[1], "DISABLED"), (&events[2], "ENABLED")]);
-        assert_eq!(work.keep, [&events[4], &events[5]]);
-        assert_eq!((work.forget, work.unknown), (vec![&name("dropped")], vec![&name("unheard-of")]));
+        let changes = compare(&events, &stored);
+        assert_eq!(changes.put, [(&events[0], "ENABLED"), (&events[1], "DISABLED"), (&events[2], "ENABLED")]);
+        assert_eq!(changes.keep, [&events[4], &events[5]]);
+        assert_eq!((changes.forget, changes.unknown), (vec![&name("dropped")], vec![&name("unheard-of")]));
     }
 
     #[test]
     fn altering_an_event_keeps_its_definer() {
-        let odd = Event { name: ("a`b".into(), "e".into()), ..event("", "", false) };
-        assert_eq!(alter(&odd, "ENABLED"), r"ALTER DEFINER = 'o''neill'@'10.0.%' EVENT `a``b`.`e` ENABLE");
+        let with_backtick = Event { name: ("a`b".into(), "e".into()), ..event("", "", false) };
+        assert_eq!(alter(&with_backtick, "ENABLED"), r"ALTER DEFINER = 'o''neill'@'10.0.%' EVENT `a``b`.`e` ENABLE");
         assert!(
-            alter(&odd, "DISABLED").ends_with(" DISABLE")
-                && alter(&odd, REPLICA_DISABLED).ends_with(" DISABLE ON SLAVE")
+            alter(&with_backtick, "DISABLED").ends_with(" DISABLE")
+                && alter(&with_backtick, REPLICA_DISABLED).ends_with(" DISABLE ON SLAVE")
         );
     }
 }

@@ -29,10 +29,10 @@ fn logged_position() -> Option<u64> {
     let logs: Vec<_> = index.lines().map(|log| Path::new(DATA).join(log)).collect();
     logs.iter().rev().find_map(|log| {
         let mut window = Window::everything();
-        let mut sieve = BinlogFilter::new(io::sink(), &mut window, 0);
+        let mut filter = BinlogFilter::new(io::sink(), &mut window, 0);
         // A crash can truncate the last event. The events before it still count.
-        let _ = io::copy(&mut fs::File::open(log).ok()?, &mut sieve);
-        drop(sieve);
+        let _ = io::copy(&mut fs::File::open(log).ok()?, &mut filter);
+        drop(filter);
         Some(wire::database::replication::last(&window.gtid())).filter(|last| *last > 0)
     })
 }

@@ -9,19 +9,20 @@ use host_system::{Error, store};
 /// In the data directory, and so replaced with the data.
 const MARKER: &str = "quorate-filtered";
 
-/// Variables with the effect of a filter, and their harmless values. MariaDB does not show them in the replica's status,
-/// so readers add them.
+/// Variables with the effect of a filter, and their harmless values. MariaDB does not show them in the replica's
+/// status, so callers add them to it.
 pub(super) const VARIABLES: [(&str, &str); 2] =
     [("slave_skip_errors", "OFF"), ("replicate_events_marked_for_skip", "REPLICATE")];
 
 /// The first filter in a replica's status, such as `replicate_do_db=shop`.
 pub(super) fn find(status: &BTreeMap<String, String>) -> Option<String> {
-    let mut set = status.iter().filter(|(name, value)| match VARIABLES.iter().find(|(variable, _)| variable == name) {
-        _ if value.is_empty() => false,
-        Some((_, harmless)) => value != harmless,
-        None => name.starts_with("replicate_"),
-    });
-    set.next().map(|(name, value)| format!("{name}={value}"))
+    let mut filters =
+        status.iter().filter(|(name, value)| match VARIABLES.iter().find(|(variable, _)| variable == name) {
+            _ if value.is_empty() => false,
+            Some((_, harmless)) => value != harmless,
+            None => name.starts_with("replicate_"),
+        });
+    filters.next().map(|(name, value)| format!("{name}={value}"))
 }
 
 /// Records that this data may lack writes.

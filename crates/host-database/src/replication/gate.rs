@@ -24,9 +24,9 @@ const ADDRESS_REJECT_DURATION: Duration = Duration::from_secs(10);
 /// The gate in front of one server.
 #[derive(Clone, Copy, Debug)]
 pub struct Gate {
-    /// Where clients reach the server.
+    /// The port for clients.
     pub port: u16,
-    /// Where replicas reach it.
+    /// The port for replicas.
     pub replication_port: u16,
 }
 
@@ -53,12 +53,12 @@ impl Gate {
         self.open_until(until, &[])
     }
 
-    fn open_until(&self, until: Duration, besides: &[Change<'static>]) -> Result<bool, Error> {
-        let left = until.saturating_sub(clock::now());
-        if left.as_millis() == 0 {
+    fn open_until(&self, until: Duration, extra_changes: &[Change<'static>]) -> Result<bool, Error> {
+        let remaining = until.saturating_sub(clock::now());
+        if remaining.as_millis() == 0 {
             return self.shut().map(|()| false);
         }
-        change(&[&self.open_changes(left), besides].concat())?;
+        change(&[&self.open_changes(remaining), extra_changes].concat())?;
         // The kernel starts the timeout only when it receives the change.
         if clock::now() >= until {
             return self.shut().map(|()| false);
@@ -71,7 +71,7 @@ impl Gate {
         change(&[Change::Flush { set: "open" }])
     }
 
-    /// Shuts clients out and resets their connections. A killed server can take longer to exit than its virtual IP lasts,
+    /// Blocks clients and resets their connections. A killed server can take longer to exit than its virtual IP lasts,
     /// and a client that waits for a result would then never be notified.
     pub fn disconnect_clients(&self) -> Result<(), Error> {
         self.shut()?;
@@ -98,7 +98,7 @@ impl Gate {
     /// take seconds to stop, because it reconnects in order to end its old connection.
     ///
     /// The close of the old connection must still reach the source, or the source hangs when the replica reconnects
-    /// (see [`close_stale_connections`](super::end_stale)).
+    /// (see [`super::close_stale_connections`]).
     pub fn block_source(&self, source: IpAddr) -> Result<(), Error> {
         change(&[Change::Add { set: set_of("forsaken", source), key: key(source), life: Some(SOURCE_BLOCK_DURATION) }])
     }
@@ -147,9 +147,9 @@ add rule inet {GATE} passing tcp dport {port} ip6 daddr @yielded6 reject with tc
     }
 
     /// Adding an existing element keeps its old expiry, so it is deleted and added again in one transaction.
-    fn open_changes(&self, left: Duration) -> [Change<'static>; 3] {
+    fn open_changes(&self, remaining: Duration) -> [Change<'static>; 3] {
         let key = || self.port.to_be_bytes().to_vec();
-        let new = Change::Add { set: "open", key: key(), life: Some(left) };
+        let new = Change::Add { set: "open", key: key(), life: Some(remaining) };
         [new.clone(), Change::Delete { set: "open", key: key() }, new]
     }
 }
@@ -212,15 +212,15 @@ mod tests {
 
     #[test]
     fn opening_the_gate_replaces_the_previous_expiry() {
-        let [first, taken, last] = GATE.open_changes(Duration::from_millis(3500));
+        let [first, deletion, last] = GATE.open_changes(Duration::from_millis(3500));
         let key = vec![0x0c, 0xea];
         let life = Some(Duration::from_millis(3500));
         assert_eq!(first, Change::Add { set: "open", key: key.clone(), life });
-        assert_eq!((last, taken), (first, Change::Delete { set: "open", key }));
+        assert_eq!((last, deletion), (first, Change::Delete { set: "open", key }));
     }
 
     #[test]
-    fn exactly_the_named_replicas_are_admitted() {
+    fn admitting_replicas_replaces_the_ipv4_and_ipv6_sets() {
         let changes = admit_changes(&["10.0.0.2".parse().unwrap(), "fd00::3".parse().unwrap()]);
         let empty = |set| Change::Flush { set };
         assert_eq!(changes[..2], [empty("replicas"), empty("replicas6")]);
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_released_address_is_refused_before_routing() {
+    fn a_released_vip_is_rejected_in_prerouting() {
         let rules = GATE.refusal_rules();
         assert!(rules.contains("hook prerouting") && rules.contains("ip6 daddr @yielded6 reject"), "{rules}");
         assert!(!GATE.rules().contains("prerouting"));

@@ -12,7 +12,6 @@ use wire::database::replication::{
 
 use crate::agent;
 
-/// The timeout of a switchover.
 const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -28,25 +27,25 @@ pub fn before_shutdown() -> Result<(), Error> {
 
 /// Returns when the local server may be stopped.
 pub(super) fn release_roles() -> Result<(), Error> {
-    let mut begun = Instant::now();
+    let mut started = Instant::now();
     let mut handed_over = false;
-    let mut last: Option<Note> = None;
+    let mut last_refusal: Option<Note> = None;
     loop {
         match agent::send_request(&AgentRequest::Rest {}) {
             Ok(AgentReply::Accepted) => return Ok(()),
-            Ok(AgentReply::Refused(why)) if STOP_REFUSALS.contains(&why.code.as_str()) => last = Some(why),
+            Ok(AgentReply::Refused(why)) if STOP_REFUSALS.contains(&why.code.as_str()) => last_refusal = Some(why),
             // A missed reply does not cancel an earlier refusal.
             _ => {}
         }
         // There is no agent, or its version does not support the request.
-        let Some(why) = &last else { return hand_over() };
-        // It may have been promoted while this waited.
+        let Some(why) = &last_refusal else { return hand_over() };
+        // This host may have been promoted during the wait.
         if !handed_over && agent::status().is_ok_and(|status| status.state == MemberState::Primary) {
             hand_over()?;
-            (handed_over, begun) = (true, Instant::now());
+            (handed_over, started) = (true, Instant::now());
             continue;
         }
-        if begun.elapsed() >= SYNC_HANDOVER_TIMEOUT {
+        if started.elapsed() >= SYNC_HANDOVER_TIMEOUT {
             return match why.code.as_str() {
                 LEADS => hand_over(),
                 MAY_TAKE_OVER => Err(Error::Noted(why.clone())),
@@ -59,9 +58,9 @@ pub(super) fn release_roles() -> Result<(), Error> {
 
 /// Switches over if this host is the primary. Without an agent, it cannot remain the primary for long anyway.
 fn hand_over() -> Result<(), Error> {
-    let leads = |state| matches!(state, MemberState::Primary | MemberState::Promoting | MemberState::HandingOver);
+    let is_primary = |state| matches!(state, MemberState::Primary | MemberState::Promoting | MemberState::HandingOver);
     let Ok(status) = agent::status() else { return Ok(()) };
-    if !leads(status.state) {
+    if !is_primary(status.state) {
         return Ok(());
     }
     let refused = |note: Note| Error::Noted(note.with("host", &status.host));
@@ -70,9 +69,9 @@ fn hand_over() -> Result<(), Error> {
             return Err(refused(Note::new("replication-handover-refused").with_note("why", &why)));
         }
         Ok(_) => {}
-        Err(silent) => return Err(refused(Note::new("replication-handover-refused").with("why", silent))),
+        Err(error) => return Err(refused(Note::new("replication-handover-refused").with("why", error))),
     }
-    let has_moved = || agent::status().is_ok_and(|s| !leads(s.state) && s.leader.is_some_and(|l| l != s.host));
+    let has_moved = || agent::status().is_ok_and(|s| !is_primary(s.state) && s.leader.is_some_and(|l| l != s.host));
     if Retry::new(SWITCHOVER_TIMEOUT, POLL_INTERVAL).until_true(has_moved) {
         return Ok(());
     }

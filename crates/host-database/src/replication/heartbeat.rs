@@ -1,7 +1,7 @@
 //! The primary's heartbeat transaction.
 //!
-//! Each one also increments the primary key of the row in `quorate.log_chain`. A replica that has missed a heartbeat cannot
-//! find that row, so its applier stops instead of continuing behind a gap.
+//! Each heartbeat also increments the primary key of the row in `quorate.log_chain`. A replica that has missed a
+//! heartbeat cannot find that row, so its applier stops instead of continuing after a gap.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use host_system::pause;
 use super::{COMPONENT, Site, accounts};
 use crate::mariadb::{Session, SessionError, blocker, code, literal, root_login};
 
-/// A heartbeat is not abandoned, because the next one would wait for its row lock, and mistake it for a client.
+/// Long, because after an abandoned heartbeat the next one would wait for its row lock, and mistake it for a client's.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(3600);
 /// Errors of files, storage engines and the binary log.
 const STORAGE_ERRORS: [u16; 9] = [3, 1021, 1026, 1030, 1036, 1114, 1180, 1534, 1598];
@@ -18,9 +18,9 @@ const STORAGE_ERRORS: [u16; 9] = [3, 1021, 1026, 1030, 1036, 1114, 1180, 1534, 1
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Beat {
     Committed,
-    /// It timed out waiting for a client's lock.
+    /// The heartbeat timed out waiting for a client's lock.
     Locked,
-    /// The server works, and rejects the statement. A failover is no remedy for that.
+    /// The server works, and rejects the statement. A failover would not fix that.
     Rejected(String),
     Failed,
 }
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_storage_error_or_silence_is_a_failure() {
+    fn a_heartbeat_fails_only_on_a_storage_error_or_an_unresponsive_server() {
         let refused = |code, message: &str| classify(SessionError::refused(code, message));
         assert_eq!(refused(1205, "Lock wait timeout exceeded"), Beat::Locked);
         assert_eq!(refused(1030, "Got error 5 from storage engine"), Beat::Failed);

@@ -31,7 +31,7 @@ pub struct Inspection {
     /// The replication lag, in whole seconds as MariaDB reports it. `None` if it is unknown, for example because the
     /// source is unresponsive.
     pub lag: Option<Duration>,
-    /// Why a replica does not apply what it receives.
+    /// Why a replica does not apply the transactions that it receives.
     pub halted: Option<Note>,
     /// The inspection failed with an error other than a timeout, so the server is not merely slow. It may be shutting
     /// down.
@@ -43,7 +43,7 @@ pub struct Inspector {
     site: Site,
     settings: Settings,
     session: Option<Session>,
-    /// Whether the binary log of this instance is filtered.
+    /// An instance ID, and whether that instance's binary log is filtered.
     filtered: Option<(String, bool)>,
     /// The server process whose relay log ran out of space.
     relay_failed: Option<PathBuf>,
@@ -59,17 +59,17 @@ impl Inspector {
     pub fn inspect(&mut self, reconnect: bool) -> Inspection {
         let mut found = Inspection::default();
         found.local.data = data_identity::identity(&self.site.data_dir);
-        let runs = processes::runs(&self.site.unit);
-        self.session.take_if(|open| !runs || (reconnect && open.renew(QUERY_TIMEOUT).is_err()));
-        if !runs {
+        let is_running = processes::runs(&self.site.unit);
+        self.session.take_if(|open| !is_running || (reconnect && open.renew(QUERY_TIMEOUT).is_err()));
+        if !is_running {
             return found;
         }
-        // A session that was killed together with the clients' says nothing about the server.
-        let again = self.session.is_some();
-        match self.query().or_else(|error| if again { self.query() } else { Err(error) }) {
-            Ok((read, up)) => {
-                (found.lag, found.halted) = (read.lag(&up), read.halted(&self.site, &up));
-                found.local.server = Server::Up(Box::new(up));
+        // A session that was killed together with the clients' does not mean that the server has failed.
+        let can_retry = self.session.is_some();
+        match self.query().or_else(|error| if can_retry { self.query() } else { Err(error) }) {
+            Ok((raw, status)) => {
+                (found.lag, found.halted) = (raw.lag(&status), raw.halted(&self.site, &status));
+                found.local.server = Server::Up(Box::new(status));
             }
             Err(error) => (found.local.server, found.refuses_sessions) = (Server::Unresponsive, !error.is_timeout()),
         }
@@ -83,40 +83,41 @@ impl Inspector {
 
     fn query(&mut self) -> Result<(RawStatus, ServerStatus), SessionError> {
         let restarted = || SessionError::Unresponsive("the server restarted during the health check".to_owned());
-        // Restored only on success, because a response may still be on its way after an error.
+        // The session is kept only on success, because a response may still be in flight after an error.
         let mut kept = self.session.take();
         let session = Session::reuse_or_open(&mut kept, QUERY_TIMEOUT)?;
         let instance = instance::current_id(&self.site.unit).ok_or_else(restarted)?;
-        let read = read(session)?;
-        if let Err(error) = read.record_suspicions(&self.site.data_dir) {
+        let raw = read(session)?;
+        if let Err(error) = raw.record_suspicions(&self.site.data_dir) {
             tracing::warn!(%error, "cannot record that the replica may have diverged");
         }
-        let unparsed = || SessionError::Unresponsive("cannot parse the server's responses".to_owned());
-        let mut up = read.evaluate(&self.site, instance).ok_or_else(unparsed)?;
-        // Following the primary again starts a new relay log, and fetches what the deleted one held.
-        if let Some(source) = up.source.as_mut().filter(|source| source.sql && source.io) {
+        let parse_error = || SessionError::Unresponsive("cannot parse the server's responses".to_owned());
+        let mut status = raw.evaluate(&self.site, instance).ok_or_else(parse_error)?;
+        // Following the primary again starts a new relay log, and fetches the deleted transactions again.
+        if let Some(source) = status.source.as_mut().filter(|source| source.sql && source.io) {
             source.sql = !log_files::lacks_relay_log(&self.site.data_dir);
         }
-        up.out_of_space = disk::is_full(&self.site.data_dir);
-        up.settings_changed =
-            self.settings.have_changed(session, read.role())? || log_files::need_repair(&self.site.data_dir);
-        // After the position, so that an intact log vouches for every commit up to it.
-        up.log = if self.has_relay_failed(&read, &up) { BinaryLog::Failed } else { self.log(session, &up)? };
-        self.track_applier(&read, &up);
-        instance::current_id(&self.site.unit).filter(|now| *now == up.instance).ok_or_else(restarted)?;
+        status.out_of_space = disk::is_full(&self.site.data_dir);
+        status.settings_changed =
+            self.settings.have_changed(session, raw.role())? || log_files::need_repair(&self.site.data_dir);
+        // Checked after the position was read, so that an intact log contains every commit up to that position.
+        status.log = if self.has_relay_failed(&raw, &status) { BinaryLog::Failed } else { self.log(session, &status)? };
+        self.track_applier(&raw, &status);
+        instance::current_id(&self.site.unit).filter(|now| *now == status.instance).ok_or_else(restarted)?;
         self.session = kept;
-        Ok((read, up))
+        Ok((raw, status))
     }
 
-    fn track_applier(&self, read: &RawStatus, up: &ServerStatus) {
+    fn track_applier(&self, raw: &RawStatus, status: &ServerStatus) {
         // A log that is off has gaps although nothing was skipped, and the audit of an errant transaction may reset it.
-        let is_tracked = up.source.is_some() && up.log == BinaryLog::Complete && read.errant_transaction().is_none();
-        let current = systemd::invocation(&self.site.unit).zip(read.applied()).filter(|_| is_tracked);
+        let is_tracked =
+            status.source.is_some() && status.log == BinaryLog::Complete && raw.errant_transaction().is_none();
+        let current = systemd::invocation(&self.site.unit).zip(raw.applied()).filter(|_| is_tracked);
         let current = current.map(|(process, applied)| Applier {
             process,
-            instance: up.instance.clone(),
-            thread: read.applier,
-            has_failed: read.apply_error().is_some(),
+            instance: status.instance.clone(),
+            thread: raw.applier,
+            has_failed: raw.apply_error().is_some(),
             applied: applied.sequence(),
         });
         if let Err(error) = applier::track(&self.site.data_dir, current.as_ref()) {
@@ -124,24 +125,24 @@ impl Inspector {
         }
     }
 
-    /// Like the binary log, it stays off until the server restarts. Attempts to restart replication erase the error, or hang.
-    fn has_relay_failed(&mut self, read: &RawStatus, up: &ServerStatus) -> bool {
-        let has = |(name, value): (&str, &str)| {
-            read.source.as_ref().and_then(|it| it.get(name)).is_some_and(|it| it == value)
-        };
+    /// Like the binary log, a failed relay log stays off until the server restarts. Attempts to restart replication
+    /// erase the error, or hang.
+    fn has_relay_failed(&mut self, raw: &RawStatus, status: &ServerStatus) -> bool {
+        let has_error =
+            |(name, value): (&str, &str)| raw.source.as_ref().and_then(|it| it.get(name)).is_some_and(|it| it == value);
         let process = || systemd::invocation(&self.site.unit);
-        if up.out_of_space && RELAY_ERRORS.into_iter().any(has) {
+        if status.out_of_space && RELAY_ERRORS.into_iter().any(has_error) {
             self.relay_failed = process();
         }
-        let is_over = up.source.is_none() || read.lag(up).is_some();
-        self.relay_failed.take_if(|failed| is_over || process().as_ref() != Some(failed));
+        let has_recovered = status.source.is_none() || raw.lag(status).is_some();
+        self.relay_failed.take_if(|failed| has_recovered || process().as_ref() != Some(failed));
         self.relay_failed.is_some()
     }
 
-    fn log(&mut self, session: &mut Session, up: &ServerStatus) -> Result<BinaryLog, SessionError> {
-        self.filtered.take_if(|(instance, _)| *instance != up.instance);
-        if self.filtered.is_none() && up.waiting == 0 {
-            self.filtered = Some((up.instance.clone(), binary_log::is_filtered(session)?));
+    fn log(&mut self, session: &mut Session, status: &ServerStatus) -> Result<BinaryLog, SessionError> {
+        self.filtered.take_if(|(instance, _)| *instance != status.instance);
+        if self.filtered.is_none() && status.waiting == 0 {
+            self.filtered = Some((status.instance.clone(), binary_log::is_filtered(session)?));
         }
         let now = clock::now();
         self.index_missing_since =
@@ -208,7 +209,8 @@ impl RawStatus {
         }
     }
 
-    /// The server forgets these as soon as the filter is removed or replication is restarted.
+    /// Persists filters, errant transactions and apply errors. The server forgets them as soon as the filter is removed
+    /// or replication is restarted.
     fn record_suspicions(&self, data: &Path) -> Result<(), Error> {
         if let Some(filter) = self.source.as_ref().and_then(filter::find) {
             filter::mark(data, &filter)?;
@@ -237,14 +239,14 @@ impl RawStatus {
         self.source.as_ref()?;
         let position = |name: &str| self.variables.get(name)?.parse::<Position>().ok();
         let (logged, applied) = (position("gtid_binlog_pos")?, position("gtid_slave_pos")?);
-        let own: u32 = self.variables.get("server_id")?.parse().ok()?;
+        let server_id: u32 = self.variables.get("server_id")?.parse().ok()?;
         let replicated = |domain, sequence| applied.domains().any(|(d, gtid)| d == domain && gtid.sequence >= sequence);
         let (domain, gtid) =
-            logged.domains().find(|(domain, gtid)| gtid.server == own && !replicated(*domain, gtid.sequence))?;
-        Some(format!("{domain}-{own}-{}", gtid.sequence))
+            logged.domains().find(|(domain, gtid)| gtid.server == server_id && !replicated(*domain, gtid.sequence))?;
+        Some(format!("{domain}-{server_id}-{}", gtid.sequence))
     }
 
-    fn halted(&self, site: &Site, up: &ServerStatus) -> Option<Note> {
+    fn halted(&self, site: &Site, server: &ServerStatus) -> Option<Note> {
         let status = self.source.as_ref()?;
         if let Some(filter) = filter::find(status) {
             return Some(Note::new(FILTERED).with("filter", filter));
@@ -255,7 +257,7 @@ impl RawStatus {
         if let Some(note) = divergence::note(&site.data_dir, &site.me) {
             return Some(note);
         }
-        match up.log {
+        match server.log {
             BinaryLog::Complete => {}
             BinaryLog::Failed => return Some(Note::new("replication-replica-log-failed")),
             BinaryLog::Filtered => return Some(Note::new("replication-log-filtered")),
@@ -266,14 +268,14 @@ impl RawStatus {
         Some(Note::new("replication-apply-fails").with("host", &site.me).with("error", net::sanitize_line(error)))
     }
 
-    fn lag(&self, up: &ServerStatus) -> Option<Duration> {
+    fn lag(&self, server: &ServerStatus) -> Option<Duration> {
         let status = self.source.as_ref()?;
-        let source = up.source.as_ref()?;
+        let source = server.source.as_ref()?;
         // A connected I/O thread has heard from the source within `slave_net_timeout`.
         if status.get("slave_io_running").map(String::as_str) != Some("Yes") || !source.sql {
             return None;
         }
-        if up.written.covers(&source.received) {
+        if server.written.covers(&source.received) {
             return Some(Duration::ZERO);
         }
         status.get("seconds_behind_master")?.parse().ok().map(Duration::from_secs)
@@ -284,7 +286,7 @@ impl RawStatus {
         let position = |text: Option<&str>| text.unwrap_or_default().parse::<Position>().ok();
         let status = |name: &str| self.status.get(&format!("rpl_semi_sync_{name}")).map(String::as_str);
         let count = |name: &str| status(name).and_then(|v| v.parse::<u64>().ok()).unwrap_or(0);
-        let on = |value: Option<&str>| value == Some("1") || value == Some("ON");
+        let is_on = |value: Option<&str>| value == Some("1") || value == Some("ON");
         // A clone's binary log is empty until it applies a transaction. Until then, `gtid_slave_pos` has its position.
         let written = position(variable("gtid_binlog_pos"))?.max_per_domain(&position(variable("gtid_slave_pos"))?);
         // Commits then skip the wait, although the status can stay on.
@@ -294,9 +296,9 @@ impl RawStatus {
             writable: variable("read_only").is_some_and(takes_writes),
             source: self.source.as_ref().and_then(|s| source(site, s, &self.applied()?)),
             written,
-            semi_primary: on(variable("semi_primary")) && on(status("master_status")) && !bypasses,
+            semi_primary: is_on(variable("semi_primary")) && is_on(status("master_status")) && !bypasses,
             // After the variable is turned off, the replica keeps acknowledging until it reconnects.
-            semi_replica: on(variable("semi_replica")) || on(status("slave_status")),
+            semi_replica: is_on(variable("semi_replica")) || is_on(status("slave_status")),
             acknowledging: u32::try_from(count("master_clients")).unwrap_or(u32::MAX),
             waiting: u32::try_from(count("master_wait_sessions")).unwrap_or(u32::MAX),
             acknowledged: count("master_yes_tx"),
@@ -373,61 +375,61 @@ mod tests {
             ("last_io_errno", "2003"),
         ]);
         let status = map(&[("rpl_semi_sync_slave_status", "ON"), ("rpl_semi_sync_master_clients", "0")]);
-        let read = RawStatus {
+        let raw = RawStatus {
             variables: variables("0-2-11", "0-2-11"),
             status,
             source: Some(source),
             ..RawStatus::default()
         };
-        let up = read.evaluate(&site(), "i".into()).unwrap();
-        let source = up.source.unwrap();
+        let server = raw.evaluate(&site(), "i".into()).unwrap();
+        let source = server.source.unwrap();
         assert_eq!((source.host.as_str(), source.io, source.sql, source.diverged), ("b", true, true, false));
         assert_eq!(source.received, Position::at(2, 12));
-        assert_eq!(up.written, Position::at(2, 11));
+        assert_eq!(server.written, Position::at(2, 11));
         // The lag is unknown while the replica is disconnected.
-        assert_eq!(read.lag(&read.evaluate(&site(), "i".into()).unwrap()), None);
+        assert_eq!(raw.lag(&raw.evaluate(&site(), "i".into()).unwrap()), None);
         // The variable is already off, but the connection still acknowledges.
-        assert!(up.semi_replica && !up.writable && !up.semi_primary);
+        assert!(server.semi_replica && !server.writable && !server.semi_primary);
     }
 
     #[test]
-    fn commits_that_skip_a_missing_replica_are_not_synchronous() {
+    fn semi_sync_is_off_without_a_replica_if_wait_no_slave_is_off() {
         for (waits_alone, clients, expected) in [("1", "0", true), ("0", "1", true), ("0", "0", false)] {
             let status = map(&[("rpl_semi_sync_master_status", "ON"), ("rpl_semi_sync_master_clients", clients)]);
             let variables = map(&[("semi_primary", "1"), ("waits_alone", waits_alone)]);
-            let up = RawStatus { variables, status, ..RawStatus::default() }.evaluate(&site(), "i".into()).unwrap();
-            assert_eq!(up.semi_primary, expected, "{waits_alone} {clients}");
+            let server = RawStatus { variables, status, ..RawStatus::default() }.evaluate(&site(), "i".into()).unwrap();
+            assert_eq!(server.semi_primary, expected, "{waits_alone} {clients}");
         }
     }
 
     #[test]
     fn a_replica_has_diverged_if_the_source_lacks_its_position() {
         let source = map(&[("master_host", "10.0.0.9"), ("slave_io_running", "No"), ("last_io_errno", "1236")]);
-        let read = RawStatus {
+        let raw = RawStatus {
             variables: variables("", "0-1-10"),
             status: map(&[]),
             source: Some(source),
             ..RawStatus::default()
         };
-        let up = read.evaluate(&site(), "i".into()).unwrap();
-        let source = up.source.unwrap();
+        let server = raw.evaluate(&site(), "i".into()).unwrap();
+        let source = server.source.unwrap();
         assert!(source.diverged && !source.io);
         assert_eq!(source.host, "10.0.0.9");
         // A clone that has not applied anything yet.
-        assert_eq!(up.written, Position::at(1, 10));
+        assert_eq!(server.written, Position::at(1, 10));
     }
 
     #[test]
     fn errant_transactions_are_found_in_any_domain() {
         let errant = |logged, applied| {
-            let mut read = RawStatus {
+            let mut raw = RawStatus {
                 variables: variables(logged, applied),
                 status: map(&[]),
                 source: Some(map(&[])),
                 ..RawStatus::default()
             };
-            read.variables.insert("server_id".into(), "7".into());
-            read.errant_transaction()
+            raw.variables.insert("server_id".into(), "7".into());
+            raw.errant_transaction()
         };
         assert_eq!(errant("0-7-11", "0-2-10").as_deref(), Some("0-7-11"));
         assert_eq!(errant("0-2-10,5-7-1", "0-2-10").as_deref(), Some("5-7-1"));
@@ -436,44 +438,44 @@ mod tests {
     }
 
     #[test]
-    fn a_replica_reports_why_it_does_not_apply() {
-        let seen = |running, field| {
+    fn a_halted_replica_reports_its_filter_or_apply_error() {
+        let inspect = |running, field| {
             let source = map(&[("master_host", "10.0.0.2"), ("slave_sql_running", running), field]);
-            let read = RawStatus {
+            let raw = RawStatus {
                 variables: variables("", ""),
                 status: map(&[]),
                 source: Some(source),
                 ..RawStatus::default()
             };
-            let applies = read.evaluate(&site(), "i".into()).unwrap().source.unwrap().sql;
-            (applies, read.halted(&site(), &ServerStatus::default()).map(|note| note.to_string()).unwrap_or_default())
+            let applies = raw.evaluate(&site(), "i".into()).unwrap().source.unwrap().sql;
+            (applies, raw.halted(&site(), &ServerStatus::default()).map(|note| note.to_string()).unwrap_or_default())
         };
-        assert_eq!(seen("Yes", ("replicate_do_db", "")), (true, String::new()));
+        assert_eq!(inspect("Yes", ("replicate_do_db", "")), (true, String::new()));
         assert_eq!(
-            seen("Yes", ("replicate_do_db", "x")),
+            inspect("Yes", ("replicate_do_db", "x")),
             (false, "replication-filtered filter=replicate_do_db=x".into())
         );
         let error = ("last_sql_error", "It exists. Query: 'CREATE USER u IDENTIFIED BY 'secret''");
-        assert_eq!(seen("No", error), (false, "replication-apply-fails error=It exists. host=a".into()));
+        assert_eq!(inspect("No", error), (false, "replication-apply-fails error=It exists. host=a".into()));
     }
 
     #[test]
     fn a_primary_is_synchronous_only_if_its_status_is_on() {
-        let mut read = RawStatus { variables: variables("0-1-5", ""), ..RawStatus::default() };
-        read.variables.insert("semi_primary".into(), "1".into());
-        read.variables.insert("read_only".into(), "0".into());
-        read.status = map(&[("rpl_semi_sync_master_status", "OFF"), ("rpl_semi_sync_master_wait_sessions", "2")]);
-        let up = read.evaluate(&site(), "i".into()).unwrap();
-        assert!(!up.semi_primary && up.writable);
-        assert_eq!((up.waiting, up.source), (2, None));
+        let mut raw = RawStatus { variables: variables("0-1-5", ""), ..RawStatus::default() };
+        raw.variables.insert("semi_primary".into(), "1".into());
+        raw.variables.insert("read_only".into(), "0".into());
+        raw.status = map(&[("rpl_semi_sync_master_status", "OFF"), ("rpl_semi_sync_master_wait_sessions", "2")]);
+        let server = raw.evaluate(&site(), "i".into()).unwrap();
+        assert!(!server.semi_primary && server.writable);
+        assert_eq!((server.waiting, server.source), (2, None));
         // The values of MariaDB 12.
-        for (word, writable) in [("OFF", true), ("ON", false), ("NO_LOCK", false)] {
-            read.variables.insert("read_only".into(), word.into());
-            assert_eq!(read.evaluate(&site(), "i".into()).unwrap().writable, writable, "{word}");
+        for (value, writable) in [("OFF", true), ("ON", false), ("NO_LOCK", false)] {
+            raw.variables.insert("read_only".into(), value.into());
+            assert_eq!(raw.evaluate(&site(), "i".into()).unwrap().writable, writable, "{value}");
         }
-        read.status.insert("rpl_semi_sync_master_status".into(), "ON".into());
-        assert!(read.evaluate(&site(), "i".into()).unwrap().semi_primary);
-        read.variables.insert("gtid_binlog_pos".into(), "garbage".into());
-        assert_eq!(read.evaluate(&site(), "i".into()), None);
+        raw.status.insert("rpl_semi_sync_master_status".into(), "ON".into());
+        assert!(raw.evaluate(&site(), "i".into()).unwrap().semi_primary);
+        raw.variables.insert("gtid_binlog_pos".into(), "garbage".into());
+        assert_eq!(raw.evaluate(&site(), "i".into()), None);
     }
 }

@@ -16,12 +16,12 @@ const FILE: &str = "mariadb-instance";
 /// The current instance ID. `None` while no process of the unit is known.
 pub fn current_id(unit: &str) -> Option<String> {
     let invocation = host_system::systemd::invocation(unit)?;
-    let part = fs::read_to_string(Path::new(RUN).join(FILE)).unwrap_or_default();
-    Some(format_id(&invocation.to_string_lossy(), part.trim()))
+    let suffix = fs::read_to_string(Path::new(RUN).join(FILE)).unwrap_or_default();
+    Some(format_id(&invocation.to_string_lossy(), suffix.trim()))
 }
 
-fn format_id(invocation: &str, part: &str) -> String {
-    if part.is_empty() { invocation.to_owned() } else { format!("{invocation}-{part}") }
+fn format_id(invocation: &str, suffix: &str) -> String {
+    if suffix.is_empty() { invocation.to_owned() } else { format!("{invocation}-{suffix}") }
 }
 
 /// Starts a new instance. Returns the previous suffix, for [`restore`] if the relay log turns out to be intact.
@@ -37,10 +37,10 @@ pub fn restore(before: &str) -> Result<(), Error> {
     write_suffix(before.trim())
 }
 
-fn write_suffix(part: &str) -> Result<(), Error> {
+fn write_suffix(suffix: &str) -> Result<(), Error> {
     let path = Path::new(RUN).join(FILE);
     fs::create_dir_all(RUN)
-        .and_then(|()| atomic_file::write_unsynced(&path, part.as_bytes(), atomic_file::DEFAULT_MODE))
+        .and_then(|()| atomic_file::write_unsynced(&path, suffix.as_bytes(), atomic_file::DEFAULT_MODE))
         .map_err(Error::file("writing", path))
 }
 

@@ -41,8 +41,8 @@ pub fn observe(store: &Store, name: &str) -> Result<Difference, Error> {
 /// missing may hold the only copy.
 fn has_new_disk(store: &Store, name: &str) -> Result<bool, Error> {
     let Ok(entries) = fs::read_dir(DATA) else { return Ok(false) };
-    let bare = entries.flatten().all(|entry| entry.file_name() == "lost+found");
-    Ok(bare && store.owns(&format!("unit:{name}"))? && unmounted(Path::new(DATA)).is_none())
+    let is_empty = entries.flatten().all(|entry| entry.file_name() == "lost+found");
+    Ok(is_empty && store.owns(&format!("unit:{name}"))? && unmounted(Path::new(DATA)).is_none())
 }
 
 /// Records ownership of a server that is already in its desired state, because the agent started it in an interrupted
@@ -54,8 +54,8 @@ pub fn adopt(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
     own_gate_and_address(store, cluster, address)
 }
 
-/// Records ownership of what the agent has created outside any step: virtual IPs that were configured later without a
-/// change to the server, and a server that the agent started as soon as it ran.
+/// Records ownership of the resources that the agent has created outside any step: virtual IPs that were configured
+/// later without a change to the server, and a server that the agent started as soon as it ran.
 pub fn adopt_unrecorded(store: &Store, cluster: &str) -> Result<(), Error> {
     if !store.owns(&format!("unit:{}", components::AGENT_UNIT))? {
         return Ok(());
@@ -63,8 +63,8 @@ pub fn adopt_unrecorded(store: &Store, cluster: &str) -> Result<(), Error> {
     for vip in agent::replication().iter().flat_map(|config| config.vip.iter().chain(&config.former_vips)) {
         own_gate_and_address(store, cluster, Some(&format!("{}/{}", vip.address, vip.prefix)))?;
     }
-    let noted = store.owns(&format!("unit:{UNIT}"))?;
-    if noted || !is_agent_managed(UNIT) || !unit::runs(&systemd::unit(UNIT).active) {
+    let is_recorded = store.owns(&format!("unit:{UNIT}"))?;
+    if is_recorded || !is_agent_managed(UNIT) || !unit::runs(&systemd::unit(UNIT).active) {
         return Ok(());
     }
     adopt(store, cluster, UNIT, None)
@@ -87,20 +87,20 @@ fn own_gate_and_address(store: &Store, cluster: &str, address: Option<&str>) -> 
 /// Stops a server that needs a restart, or that Quorate did not start. The agent then starts it in its role.
 pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) -> Result<(), Error> {
     let before = systemd::unit(name);
-    let ours = store.owns(&format!("unit:{name}"))?;
-    if !ours {
+    let is_owned = store.owns(&format!("unit:{name}"))?;
+    if !is_owned {
         crate::mariadb::initialize_if_empty()?;
     }
     unit::take_over(store, cluster, name)?;
     own_gate_and_address(store, cluster, address)?;
-    let owes = store.pending_effects()?.get(name).copied();
+    let pending_effect = store.pending_effects()?.get(name).copied();
     if unit::runs(&before.active) {
-        if !ours {
+        if !is_owned {
             stop(name)?;
-        } else if owes == Some(UnitEffect::Restart) {
+        } else if pending_effect == Some(UnitEffect::Restart) {
             super::handover::release_roles()?;
             stop(name)?;
-        } else if owes == Some(UnitEffect::Reload) {
+        } else if pending_effect == Some(UnitEffect::Reload) {
             mariadb::systemctl("reload", name)?;
         }
     } else if has_new_disk(store, name)?
@@ -117,7 +117,7 @@ fn stop(name: &str) -> Result<(), Error> {
     let before = procfs::processes(name)?;
     match mariadb::systemctl("stop", name) {
         Err(_) if !before.is_empty() && before.iter().all(Process::has_exited) => Ok(()),
-        done => done,
+        result => result,
     }
 }
 
@@ -133,6 +133,6 @@ pub fn require_primary() -> Result<(), Error> {
             let leader = status.leader.unwrap_or_else(|| "-".to_owned());
             Err(Error::Noted(Note::not_primary(&leader)))
         }
-        Err(silent) => Err(Error::Noted(Note::new("replication-agent-silent").with("error", silent))),
+        Err(error) => Err(Error::Noted(Note::new("replication-agent-silent").with("error", error))),
     }
 }

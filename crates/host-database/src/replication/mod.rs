@@ -60,13 +60,13 @@ const RUN: &str = "/run/quorate";
 /// This host's replication settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Site {
-    /// This host.
+    /// This host's name.
     pub me: String,
-    /// Where each database host is reached by the others.
+    /// The address at which the other hosts reach each database host.
     pub addresses: BTreeMap<String, IpAddr>,
-    /// Where clients reach the server.
+    /// The port for clients.
     pub port: u16,
-    /// Where replicas reach it.
+    /// The port for replicas.
     pub replication_port: u16,
     /// The server's unit.
     pub unit: String,
@@ -79,7 +79,6 @@ impl Site {
         self.addresses.iter().find(|(_, a)| **a == address).map(|(host, _)| host.as_str())
     }
 
-    /// The other database hosts' addresses.
     pub fn others(&self) -> impl Iterator<Item = IpAddr> {
         self.addresses.iter().filter(|(host, _)| **host != self.me).map(|(_, address)| *address)
     }

@@ -14,7 +14,7 @@ const MAX_LAG_MS: u64 = 5_000;
 pub fn member() -> ProbeResult {
     match agent::status() {
         Ok(status) => transfer::report(evaluate(&status), Kind::ReplicaClone),
-        Err(silent) => ProbeResult::bad(Note::new("replication-agent-silent").with("error", silent)),
+        Err(error) => ProbeResult::bad(Note::new("replication-agent-silent").with("error", error)),
     }
 }
 
@@ -27,14 +27,14 @@ fn evaluate(status: &Status) -> ProbeResult {
     let verdict = match status.state {
         MemberState::Primary if status.blocked.is_some() => status.blocked.clone().map(|why| (true, why)),
         MemberState::Primary if !server.up => bad("replication-primary-unresponsive"),
-        MemberState::Primary if status.trouble.is_some() => status.trouble.clone().map(|trouble| (true, trouble)),
+        MemberState::Primary if status.trouble.is_some() => status.trouble.clone().map(|note| (true, note)),
         MemberState::Primary if !server.writable => bad("replication-primary-shut"),
         MemberState::Primary if status.asynchronous => Some((true, Note::new(wire::code::REPLICATION_ASYNCHRONOUS))),
         MemberState::Primary if status.writes_stalled => Some((true, Note::new("replication-writes-stalled"))),
         MemberState::Primary if !status.coordinated => Some((true, Note::new("replication-no-etcd"))),
         MemberState::Primary if status.lease_overdue => Some((true, Note::new("replication-lease-overdue"))),
         MemberState::Primary => None,
-        _ if status.trouble.is_some() => status.trouble.clone().map(|trouble| (false, trouble)),
+        _ if status.trouble.is_some() => status.trouble.clone().map(|note| (false, note)),
         MemberState::Starting => bad("replication-no-etcd"),
         MemberState::Promoting if !status.coordinated => bad("replication-no-etcd"),
         MemberState::Promoting | MemberState::HandingOver => {
@@ -188,10 +188,10 @@ mod tests {
         assert_eq!(evaluate_with(|s| s.record.as_mut().unwrap().sync.clear()), "false replication-not-synchronous");
         assert_eq!(evaluate_with(|s| s.state = MemberState::Fencing), "false replication-fenced");
         assert_eq!(evaluate_with(|s| s.state = MemberState::Starting), "false replication-no-etcd");
-        let shut = |s: &mut Status| {
+        let read_only = |s: &mut Status| {
             primary(s);
             s.server.writable = false;
         };
-        assert_eq!(evaluate_with(shut), "false replication-primary-shut");
+        assert_eq!(evaluate_with(read_only), "false replication-primary-shut");
     }
 }

@@ -18,11 +18,11 @@ use crate::mariadb::{Session, SessionError, literal};
 
 /// In the data directory, so that it survives a power loss and disappears when the data is replaced.
 const MARKER: &str = "quorate-relay-acknowledged";
-/// MariaDB rarely flushes these files. After a power loss they can be empty or name deleted logs.
+/// MariaDB rarely flushes these files. After a power loss they can be empty or refer to deleted logs.
 const POSITION_FILES: [&str; 2] = ["master.info", "relay-log.info"];
-/// The source during a replay. It is no host's address, so the agent never starts to receive from it.
+/// The source during a replay. No host has this address, so the agent never starts to receive from it.
 const NO_SOURCE: &str = "relay-log.invalid";
-/// The applier's error at an event that a power loss has cut short.
+/// The applier's error at an event that a power loss has truncated.
 const TRUNCATED_EVENT: &str = "1594";
 /// The offset of a log's first event.
 const FIRST_EVENT: u64 = 4;
@@ -126,7 +126,7 @@ pub(super) fn replay(data: &Path) -> Result<(), Error> {
 }
 
 /// Runs the applier to the end of the relay log. Returns its error number if it stopped earlier, as it does at an event
-/// that a power loss cut short.
+/// that a power loss truncated.
 fn apply(session: &mut Session) -> Result<Option<String>, Error> {
     if let Some(filter) = filter::find(&replica_status(session)?) {
         return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));

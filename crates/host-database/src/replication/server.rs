@@ -43,14 +43,14 @@ pub fn start(unit: &str, role: Role) -> Result<(), Error> {
 
 /// Lets the unit start once, in this role.
 pub fn allow_start(role: Role) -> Result<(), Error> {
-    let word = match role {
+    let role_name = match role {
         Role::Primary => "MASTER",
         Role::Replica => "SLAVE",
     };
     // Only the writable primary runs scheduled events, and its agent enables the scheduler.
     let events = if events::is_scheduler_configured() { " --event-scheduler=OFF" } else { "" };
     fs::create_dir_all(RUN)
-        .and_then(|()| fs::write(ROLE_FILE, format!("MYSQLD_OPTS=--init-rpl-role={word}{events}\n")))
+        .and_then(|()| fs::write(ROLE_FILE, format!("MYSQLD_OPTS=--init-rpl-role={role_name}{events}\n")))
         .map_err(Error::file("writing", ROLE_FILE))
 }
 

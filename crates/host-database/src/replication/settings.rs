@@ -9,7 +9,7 @@ const REQUIRED: &[Guarded<'_>] = &[
     Guarded { name: "rpl_semi_sync_master_timeout", value: "1000000000000" },
     Guarded { name: "rpl_semi_sync_master_wait_no_slave", value: "1" },
     Guarded { name: "rpl_semi_sync_master_wait_point", value: "AFTER_SYNC" },
-    // A restarted primary has everything that it sent.
+    // A restarted primary still has every transaction that it sent.
     Guarded { name: "sync_binlog", value: "1" },
     // Equal positions mean equal data.
     Guarded { name: "binlog_format", value: "ROW" },
@@ -19,7 +19,7 @@ const REQUIRED: &[Guarded<'_>] = &[
 ];
 const SYNCED_RELAY_LOG: Guarded<'_> = Guarded { name: "sync_relay_log", value: "1" };
 
-/// What the server is doing. While it changes its role, the agent's tasks set the server ID.
+/// The server's current role. During a role change, the agent's tasks set the server ID.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Role {
     Primary,

@@ -28,11 +28,11 @@ pub fn close_dead_connections(port: u16) -> Result<usize, Error> {
     close_selected(port, dead_peers)
 }
 
-fn close_selected(port: u16, chosen: fn(&str) -> Vec<&str>) -> Result<usize, Error> {
+fn close_selected(port: u16, select_peers: fn(&str) -> Vec<&str>) -> Result<usize, Error> {
     let local = format!(":{port}");
     let established = ["state", "established", "sport", "=", &local];
-    let listed = command::succeed("ss", &[&["-tinH"], &established[..]].concat(), COMMAND_TIMEOUT)?;
-    let peers = chosen(&listed.stdout);
+    let output = command::succeed("ss", &[&["-tinH"], &established[..]].concat(), COMMAND_TIMEOUT)?;
+    let peers = select_peers(&output.stdout);
     for peer in &peers {
         let address = peer.parse::<SocketAddr>().ok().map(|it| SocketAddr::new(it.ip().to_canonical(), it.port()));
         network::close(&["sport", "=", &local, "dst", peer], |it| it.local.port() == port && Some(it.peer) == address)?
@@ -41,20 +41,22 @@ fn close_selected(port: u16, chosen: fn(&str) -> Vec<&str>) -> Result<usize, Err
     Ok(peers.len())
 }
 
-fn stale_peers(listed: &str) -> Vec<&str> {
-    peers(listed, |known| since_last_ack(known).is_some_and(|ago| ago > STALE_TIMEOUT))
+fn stale_peers(ss_output: &str) -> Vec<&str> {
+    peers(ss_output, |statistics| since_last_ack(statistics).is_some_and(|ago| ago > STALE_TIMEOUT))
 }
 
 /// Requires unacknowledged data, because a replica that has merely stopped reading has acknowledged everything.
-fn dead_peers(listed: &str) -> Vec<&str> {
-    peers(listed, |known| known.contains(" unacked:") && since_last_ack(known).is_some_and(|ago| ago > DEAD_TIMEOUT))
+fn dead_peers(ss_output: &str) -> Vec<&str> {
+    peers(ss_output, |statistics| {
+        statistics.contains(" unacked:") && since_last_ack(statistics).is_some_and(|ago| ago > DEAD_TIMEOUT)
+    })
 }
 
 /// The peers of the matching connections. `ss -tin` prints a line with the addresses, and then one with TCP statistics.
-fn peers(listed: &str, is_selected: fn(&str) -> bool) -> Vec<&str> {
+fn peers(ss_output: &str, is_selected: fn(&str) -> bool) -> Vec<&str> {
     let mut peer = None;
     let mut stale = Vec::new();
-    for line in listed.lines() {
+    for line in ss_output.lines() {
         if !line.starts_with(char::is_whitespace) {
             peer = line.split_whitespace().nth(3);
         } else if let Some(peer) = peer.take().filter(|_| is_selected(line)) {
@@ -76,16 +78,16 @@ mod tests {
 
     #[test]
     fn connections_without_recent_acknowledgements_are_found() {
-        let listed = "\
+        let ss_output = "\
 0      912            10.88.0.11:3307         10.88.0.12:45088 timer:(on,3.2sec,4)\n\
 \t cubic wscale:10,10 rto:6528 backoff:5 rtt:0.1/0.05 cwnd:1 unacked:9 lastsnd:3310 lastrcv:9870 lastack:9870\n\
 0      0              10.88.0.11:3307         10.88.0.13:51234\n\
 \t cubic wscale:10,10 rto:204 rtt:0.059/0.029 cwnd:10 lastsnd:320 lastrcv:7777 lastack:320\n\
 0      0              [fd00::b]:3307          [fd00::c]:40000\n\
 \t cubic lastack:1501 minrtt:0.06\n";
-        assert_eq!(stale_peers(listed), ["10.88.0.12:45088", "[fd00::c]:40000"]);
-        assert_eq!(dead_peers(listed), ["10.88.0.12:45088"]);
-        assert_eq!(dead_peers(&listed.replace(" unacked:9", "")), [""; 0], "its window is full");
+        assert_eq!(stale_peers(ss_output), ["10.88.0.12:45088", "[fd00::c]:40000"]);
+        assert_eq!(dead_peers(ss_output), ["10.88.0.12:45088"]);
+        assert_eq!(dead_peers(&ss_output.replace(" unacked:9", "")), [""; 0], "its window is full");
         assert_eq!(stale_peers(""), Vec::<&str>::new());
     }
 }

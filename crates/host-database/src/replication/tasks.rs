@@ -1,5 +1,5 @@
-//! Executes the protocol's tasks on the server, one at a time. Each is idempotent: it checks the state, and does only
-//! what is missing.
+//! Executes the protocol's tasks on the server, one at a time. Each is idempotent: it checks the state, and makes only
+//! the missing changes.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -132,8 +132,8 @@ impl Tasks {
         if upgrade::is_in_progress(&self.site.unit, &version.unwrap_or_default()) {
             return Err(Error::Sql("the system tables are being upgraded".to_owned()));
         }
-        // Semi-sync is turned off below, or the replica would wait for acknowledgements of what it applies. A commit
-        // that is waiting now would then be reported to its client as successful.
+        // Semi-sync is turned off below, or the replica would wait for acknowledgements of the transactions that it
+        // applies. A commit that is waiting now would then be reported to its client as successful.
         let waiting = session.status("Rpl_semi_sync_master_wait_sessions").map_err(sql_error)?;
         if waiting.values().any(|count| count != "0") {
             return Err(Error::Sql("a commit on this server is waiting for a semi-sync acknowledgement".to_owned()));
@@ -150,12 +150,12 @@ impl Tasks {
         sql(&mut session, &format!("SET GLOBAL server_id = {}", self.settings.replica_id()))?;
         relay::unmark(&self.site.data_dir)?;
         sql(&mut session, relay::UNSYNCED)?;
-        // A replay turns it off.
+        // A replay turns parallel replication off.
         sql(&mut session, "SET GLOBAL slave_parallel_mode = 'conservative'")?;
         self.set_start_position(&mut session)?;
         sql(&mut session, &format!("SET GLOBAL slave_net_timeout = {NET_TIMEOUT_S}"))?;
         // Changing the source discards the relay log anyway. The position files are rarely flushed, so after a power
-        // loss they may name missing logs. `CHANGE MASTER` would then fail permanently with error 1201.
+        // loss they may refer to missing logs. `CHANGE MASTER` would then fail permanently with error 1201.
         sql(&mut session, "RESET SLAVE")?;
         sql(&mut session, &self.change_master(address))?;
         if let Some(delay) = delay {
@@ -317,7 +317,7 @@ fn restore_read_only(on: bool) -> Result<(), Error> {
     let (found, value) = if on { ("OFF", "ON") } else { ("ON", "OFF") };
     let mut session = open()?;
     if on {
-        // Their locks would block the change.
+        // The clients' locks would block the change.
         end_sessions(&mut session)?;
     }
     sql(&mut session, &format!("SET GLOBAL read_only = {value}"))?;
@@ -327,7 +327,7 @@ fn restore_read_only(on: bool) -> Result<(), Error> {
 
 fn restart_log(after: u64) -> Result<(), Error> {
     let mut session = open()?;
-    // First, so that no client is told that its waiting commit has succeeded.
+    // The sessions are killed first, so that no waiting commit is reported as successful.
     end_sessions(&mut session)?;
     set_semi_sync_primary(false)?;
     kill_sessions(&mut session, "COMMAND = 'Binlog Dump'")?;
@@ -335,7 +335,7 @@ fn restart_log(after: u64) -> Result<(), Error> {
 }
 
 /// Releases the waiting commit and its commit group, if the replica has received the entire binary log. Query IDs are
-/// unique, so the kill hits no other statement if the commit has finished meanwhile.
+/// unique, so the kill affects no other statement if the commit has finished meanwhile.
 fn confirm(received: &Position) -> Result<(), Error> {
     let mut session = open()?;
     let waiting = "SELECT QUERY_ID FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for semi-sync ACK%'";
@@ -349,7 +349,6 @@ fn confirm(received: &Position) -> Result<(), Error> {
         )));
     }
     for query in waiting {
-        // It may be done already.
         if let Err(error) = session.change(&format!("KILL QUERY ID {query}")) {
             tracing::info!(query, trouble = %error, "cannot kill a waiting commit; it may have finished");
         }
@@ -444,7 +443,7 @@ fn end_sessions(session: &mut Session) -> Result<(), Error> {
 fn kill_sessions(session: &mut Session, condition: &str) -> Result<(), Error> {
     for id in session.column::<u64>(&format!("SELECT ID FROM information_schema.PROCESSLIST WHERE {condition}"))? {
         match session.change(&format!("KILL HARD CONNECTION {id}")) {
-            // It has ended by itself.
+            // The session may have ended already.
             Ok(_) | Err(SessionError::Refused(_)) => {}
             Err(error) => return Err(sql_error(error)),
         }

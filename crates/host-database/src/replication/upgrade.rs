@@ -8,9 +8,9 @@ use std::fs;
 use components::server::ENGINE;
 use host_system::procfs;
 
-/// Whether the tables are not yet upgraded to this version, and the unit has another process besides the server.
+/// Whether the tables are not yet upgraded to this version, and the unit has a process other than the server.
 pub(super) fn is_in_progress(unit: &str, version: &str) -> bool {
-    let done = |path: &&str| fs::read_to_string(path).is_ok_and(|noted| same_series(&noted, version));
+    let done = |path: &&str| fs::read_to_string(path).is_ok_and(|recorded| same_series(&recorded, version));
     !ENGINE.noted.iter().any(done) && procfs::processes(unit).is_ok_and(|all| all.len() > 1)
 }
 
@@ -24,7 +24,10 @@ mod tests {
 
     #[test]
     fn a_patch_release_needs_no_upgrade() {
-        let noted = ["11.8.2-MariaDB\0", "10.11.19-MariaDB", "11.4.9-MariaDB", ""];
-        assert_eq!(noted.map(|noted| same_series(noted, "11.8.9-MariaDB-0+deb13u1")), [true, false, false, false]);
+        let recorded = ["11.8.2-MariaDB\0", "10.11.19-MariaDB", "11.4.9-MariaDB", ""];
+        assert_eq!(
+            recorded.map(|recorded| same_series(recorded, "11.8.9-MariaDB-0+deb13u1")),
+            [true, false, false, false]
+        );
     }
 }

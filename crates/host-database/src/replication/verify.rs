@@ -132,7 +132,7 @@ impl Comparison {
                 match outcome {
                     // A client holds a lock, or the replica lags.
                     Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(LOCKED_CATCH_UP_TIMEOUT),
-                    decided => return decided,
+                    result => return result,
                 }
             }
         }

@@ -20,8 +20,8 @@ pub(super) fn is_of(table: &Move, trigger: &str) -> bool {
     trigger.starts_with(&prefix(table))
 }
 
-/// The table still has its hidden name. Clients get the error of a locked table, which rolls back only their statement, and
-/// which many of them retry.
+/// Creates the guards while the table still has its hidden name. Clients get the error of a locked table, which rolls
+/// back only their statement, and which many of them retry.
 pub(super) fn create(session: &mut Session, table: &Move) -> Result<(), SessionError> {
     for event in EVENTS {
         session.change(&format!(

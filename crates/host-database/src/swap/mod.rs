@@ -1,13 +1,14 @@
 //! Replaces live tables with staged ones, for restores and imports.
 //!
-//! One `RENAME TABLE` exchanges all tables, on every server and through the loss of any host. Triggers cannot be part of it:
-//! a table with triggers cannot leave its schema, and the names of triggers and foreign keys are unique in a schema. So
+//! One `RENAME TABLE` exchanges all tables, on every server and even if a host fails. Triggers cannot be part of it: a
+//! table with triggers cannot leave its schema, and the names of triggers and foreign keys are unique in a schema. The
+//! steps are therefore:
 //!
 //! 1. [`Swap::prepare`] moves each table that will be incomplete into its schema under a hidden name, and gives it *guards*:
 //!    triggers that reject every write. No live table changes, and [`Swap::cancel`] undoes this step.
 //! 2. [`Swap::commit`] renames the tables. An old table with triggers keeps them, and gets a hidden name.
-//! 3. [`Swap::clear`] moves those old tables out of the schema, which frees their names.
-//! 4. The caller creates the triggers, and whatever else writes depend on.
+//! 3. [`Swap::remove_old_tables`] moves those old tables out of the schema, which frees their names.
+//! 4. The caller creates the triggers, and the other objects that writes depend on.
 //! 5. [`Swap::release`] drops the guards.
 //!
 //! Clients always find all old or all new tables, and no write misses a trigger. The caller stores the [`Swap`] in the
@@ -61,7 +62,7 @@ pub struct Swap {
     with_triggers: BTreeSet<Name>,
     /// Views whose names the incoming tables need.
     views: BTreeSet<Name>,
-    /// Foreign keys of staged tables whose names are taken until the old tables have left.
+    /// Foreign keys of staged tables whose names are taken until the old tables have been moved out.
     deferred_keys: Vec<Key>,
 }
 
@@ -88,9 +89,9 @@ impl Swap {
         self.deferred_keys.iter().try_for_each(|key| key.ensure(session))
     }
 
-    /// Exchanges the tables. The same statement renames `marker`, a table whose name then tells whether that has happened.
-    /// Clients wait behind the statement, which waits up to `wait_seconds` for each lock. `referencing` are the keys of
-    /// other tables that the caller will redirect.
+    /// Exchanges the tables. The same statement renames `marker`, a table whose name then shows whether the swap has
+    /// committed. Clients wait behind the statement, which waits up to `wait_seconds` for each lock. `referencing` are
+    /// the keys of other tables that the caller will redirect.
     pub fn commit(
         &self,
         session: &mut Session,
@@ -108,7 +109,7 @@ impl Swap {
         let moves: Vec<_> = views.chain(outgoing).chain(incoming).chain([marker]).collect();
         let others: BTreeSet<_> = referencing.iter().map(|key| qualified(&key.schema, &key.table)).collect();
         session.with_settings(&[("lock_wait_timeout", &wait_seconds.to_string())], |session| {
-            // A long transaction on one of them would otherwise be met only while the guards reject writes.
+            // Waits for long transactions on these tables now, and not later while the guards reject writes.
             for table in others {
                 session.change(&format!("LOCK TABLES {table} WRITE"))?;
                 session.change("UNLOCK TABLES")?;
@@ -180,7 +181,7 @@ impl Swap {
     }
 }
 
-/// Short and plain enough to be a part of any identifier.
+/// A short hex digest that can be part of any identifier.
 pub fn digest(text: &str) -> String {
     host_system::store::hex(&Sha256::digest(text)[..8])
 }
@@ -194,7 +195,7 @@ pub fn rename(session: &mut Session, moves: &[(String, String)]) -> Result<(), S
     Ok(())
 }
 
-/// Runs a query once for the schema of each name. A query that names one schema makes the server open no other.
+/// Runs a query once for the schema of each name. With a condition on one schema, the server opens no other.
 fn in_schemas<'n>(
     session: &mut Session,
     names: impl Iterator<Item = &'n Name>,

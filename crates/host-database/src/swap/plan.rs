@@ -1,4 +1,4 @@
-//! Decides which tables of a swap need guards, and which foreign keys must wait.
+//! Decides which tables of a swap need guards, and which foreign keys are deferred.
 
 use std::collections::BTreeSet;
 
@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_waits_only_if_its_name_is_taken_and_then_both_of_its_tables_are_guarded() {
+    fn a_foreign_key_name_conflict_defers_the_key_and_guards_both_tables() {
         let names = |tables: &[&str]| tables.iter().map(|table| Name::new("shop", table)).collect::<BTreeSet<_>>();
         let keys = |schema| {
             [("a", "items", "orders"), ("b", "orders", "users"), ("c", "notes", "items")]

@@ -1,9 +1,9 @@
 //! Works around trigger DDL that fails on a Galera member because of its clients.
 //!
-//! Galera aborts the writes that are in the way of DDL. If one of them is just opening the table, MariaDB 10.11.19 caches
-//! the table with triggers that it has not finished parsing, and the DDL uses that copy. `CREATE TRIGGER` then fails, and
-//! `DROP TRIGGER` succeeds without removing the trigger. The other members are not affected and report nothing, so this
-//! DDL must run on the writer, which can see the failure and repeat the statement. `LOCK TABLES` would prevent the
+//! Galera aborts the writes that conflict with DDL. If one of them is just opening the table, MariaDB 10.11.19 caches
+//! the table with triggers that it has not finished parsing, and the DDL uses that copy. `CREATE TRIGGER` then fails,
+//! and `DROP TRIGGER` succeeds without removing the trigger. The other members are not affected and report nothing, so
+//! this DDL must run on the writer, which can see the failure and repeat the statement. `LOCK TABLES` would prevent the
 //! fault, but DDL under that lock deadlocks with a replicated write.
 
 use std::time::Duration;
@@ -18,7 +18,8 @@ pub fn pause_after(attempt: u32) {
     std::thread::sleep(Duration::from_millis(20) * attempt);
 }
 
-/// Whether `CREATE TRIGGER` was refused because of the table's other triggers. The syntax error's number does not tell.
+/// Whether `CREATE TRIGGER` was refused because of the table's other triggers. The error number is that of any syntax
+/// error.
 pub fn blames_other_trigger(error: &str) -> bool {
     error.contains("has an error in its body")
 }

@@ -9,7 +9,7 @@ use wire::database::import::{Account, Flavor, SourceServer};
 use super::{Row, batch, field, optional};
 
 const NATIVE: &str = "mysql_native_password";
-/// Columns of `mysql.user`, with their words in `CREATE USER`.
+/// Columns of `mysql.user`, with their keywords in `CREATE USER`.
 const TLS: [(&str, &str); 3] = [("x509_subject", "SUBJECT"), ("x509_issuer", "ISSUER"), ("ssl_cipher", "CIPHER")];
 const LIMITS: [(&str, &str); 5] = [
     ("max_questions", "MAX_QUERIES_PER_HOUR"),
@@ -72,18 +72,18 @@ pub(super) fn read(
     Ok(accounts)
 }
 
-/// A server with `skip_name_resolve` lists the accounts with host names, but ignores them and knows no grants for them.
+/// A server with `skip_name_resolve` lists the accounts with host names, but ignores them and has no grants for them.
 fn grants(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, SessionError> {
     let is_ignored = |error: &SessionError| error.code() == Some(code::NO_SUCH_GRANT);
     match batch(session, statements) {
         Err(error) if is_ignored(&error) => {}
         result => return result,
     }
-    let one = |statement: &String| match session.named(statement) {
+    let query_grants = |statement: &String| match session.named(statement) {
         Err(error) if is_ignored(&error) => Ok(Vec::new()),
         result => result,
     };
-    statements.iter().map(one).collect()
+    statements.iter().map(query_grants).collect()
 }
 
 fn pair(row: &Row, prefix: &str) -> (String, String) {
@@ -115,10 +115,10 @@ fn clauses(row: &Row) -> String {
         |column: &str| Some(field(row, column)).filter(|value| !value.is_empty() && value.parse() != Ok(0.0_f64));
     let tls: Vec<String> = TLS
         .into_iter()
-        .filter_map(|(column, word)| Some(format!("{word} {}", wire::sql::quoted_string(value(column)?))))
+        .filter_map(|(column, keyword)| Some(format!("{keyword} {}", wire::sql::quoted_string(value(column)?))))
         .collect();
     let limits: Vec<String> =
-        LIMITS.into_iter().filter_map(|(column, word)| Some(format!("{word} {}", value(column)?))).collect();
+        LIMITS.into_iter().filter_map(|(column, keyword)| Some(format!("{keyword} {}", value(column)?))).collect();
     let require = match field(row, "ssl_type") {
         "" => None,
         "ANY" => Some("REQUIRE SSL".to_owned()),
@@ -135,7 +135,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn requirements_and_limits_become_clauses() {
+    fn tls_requirements_and_resource_limits_become_create_user_clauses() {
         for (columns, expected) in [
             ("ssl_type=;max_questions=0;max_statement_time=0.000000", ""),
             ("ssl_type=ANY;max_user_connections=5", "REQUIRE SSL WITH MAX_USER_CONNECTIONS 5"),

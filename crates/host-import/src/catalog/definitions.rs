@@ -8,7 +8,7 @@ use wire::database::import::{Object, ObjectKind, Options, Schema, Table};
 use super::{Row, batch, field, list};
 use crate::source::error;
 
-/// Each lists `db`, `name` and `kind`. `{}` stands for the selected schemas.
+/// Each query returns `db`, `name` and `kind`. `{}` stands for the selected schemas.
 const LISTS: [&str; 4] = [
     "SELECT table_schema AS db, table_name AS name, table_type AS kind, data_length, index_length \
      FROM information_schema.TABLES WHERE table_schema IN ({}) ORDER BY CAST(table_name AS BINARY)",
@@ -20,7 +20,8 @@ const LISTS: [&str; 4] = [
      FROM information_schema.EVENTS WHERE event_schema IN ({}) ORDER BY event_name",
 ];
 
-/// A kind in [`LISTS`], its word in `SHOW CREATE`, the column with the definition, and its kind unless it holds rows.
+/// A kind in [`LIST_QUERIES`], its keyword in `SHOW CREATE`, the column with the definition, and its kind unless it
+/// holds rows.
 type Kind = (&'static str, &'static str, &'static str, Option<ObjectKind>);
 const KINDS: [Kind; 8] = [
     ("BASE TABLE", "TABLE", "create table", None),
@@ -66,25 +67,26 @@ pub(super) fn fill(session: &mut Session, schemas: &mut [Schema]) -> Result<(), 
             statements.push(format!("SHOW CREATE {} {}", kind.1, quote(field(entry, "name"))));
             requested.push((entry, kind));
         }
-        let answers = batch(session, &statements).map_err(error)?;
-        for ((entry, kind), rows) in requested.into_iter().zip(answers.into_iter().skip(1)) {
+        let results = batch(session, &statements).map_err(error)?;
+        for ((entry, kind), rows) in requested.into_iter().zip(results.into_iter().skip(1)) {
             add(session, schema, entry, kind, rows.into_iter().next().unwrap_or_default())?;
         }
     }
     Ok(())
 }
 
-fn add(session: &mut Session, schema: &mut Schema, entry: &Row, kind: Kind, mut shown: Row) -> Result<(), Error> {
+fn add(session: &mut Session, schema: &mut Schema, entry: &Row, kind: Kind, mut create_row: Row) -> Result<(), Error> {
     let (_, _, column, kind) = kind;
     let name = field(entry, "name").to_owned();
-    // A replacement character in an object would silently change a literal. Those in a table are restored.
+    // A replacement character in an object would silently change a literal. In a table definition, such literals are
+    // restored.
     let is_intact = |create: &String| kind.is_none() || !create.contains(char::REPLACEMENT_CHARACTER);
-    let Some(create) = shown.remove(column).filter(|create| !create.is_empty() && is_intact(create)) else {
+    let Some(create) = create_row.remove(column).filter(|create| !create.is_empty() && is_intact(create)) else {
         return Err(Error::Noted(Note::new("import-check-unreadable").with("name", format!("{}.{name}", schema.name))));
     };
     if let Some(kind) = kind {
         let [sql_mode, time_zone, collation_connection] =
-            ["sql_mode", "time_zone", "collation_connection"].map(|setting| shown.remove(setting));
+            ["sql_mode", "time_zone", "collation_connection"].map(|setting| create_row.remove(setting));
         schema.objects.push(Object { kind, name, create, sql_mode, time_zone, collation_connection });
     } else {
         let query = |sql: &str| session.first::<Option<String>>(sql).map(Option::flatten);

@@ -34,7 +34,8 @@ pub(crate) fn read(source: &mut Session, login: &ExternalServer, options: &Optio
     server::inspect(source, &mut catalog.server).map_err(error)?;
     catalog.schemas = definitions::schemas(source, options).map_err(error)?;
 
-    // The server hides a schema on which the account has no privileges, so the requested names count, not the visible ones.
+    // The server hides a schema on which the account has no privileges, so the privileges are checked for the requested
+    // names, not the visible ones.
     let visible = catalog.schemas.iter().map(|schema| schema.name.clone()).collect();
     let names: Vec<String> = if options.schemas.is_empty() { visible } else { options.schemas.clone() };
     let missing = import::missing_privileges(&catalog.server, &names, options);
@@ -50,7 +51,7 @@ pub(crate) fn read(source: &mut Session, login: &ExternalServer, options: &Optio
     Ok(catalog)
 }
 
-/// `is_staged`: the data already takes its disk space.
+/// `is_staged`: the data is already on the target's disk.
 pub(crate) fn plan(target: &Target, catalog: &Catalog, options: &Options, is_staged: bool) -> Result<Plan, Error> {
     let facts = facts::read(&mut target.reader()?, catalog, options, is_staged)?;
     Ok(import::plan(catalog, &facts, options))
@@ -60,15 +61,15 @@ fn field<'r>(row: &'r Row, name: &str) -> &'r str {
     row.get(name).map_or("", String::as_str)
 }
 
-/// For `IN (…)`; also valid without any name.
+/// The list for `IN (…)`. It is valid even without names.
 fn list<'n>(names: impl Iterator<Item = &'n String>) -> String {
     names.map(|name| literal(name)).chain(["''".to_owned()]).collect::<Vec<_>>().join(", ")
 }
 
-/// The rows of the first form that this server knows and permits; none if there is no such form.
-fn optional(session: &mut Session, forms: &[&str]) -> Result<Vec<Row>, SessionError> {
-    for form in forms {
-        match session.named(form) {
+/// The rows of the first query that this server supports and permits. Empty if there is no such query.
+fn optional(session: &mut Session, queries: &[&str]) -> Result<Vec<Row>, SessionError> {
+    for query in queries {
+        match session.named(query) {
             Err(SessionError::Refused(_) | SessionError::Denied(_) | SessionError::Missing(_)) => {}
             result => return result,
         }
@@ -78,17 +79,17 @@ fn optional(session: &mut Session, forms: &[&str]) -> Result<Vec<Row>, SessionEr
 
 /// The rows of each statement. Bytes that are not UTF-8 become replacement characters.
 fn batch(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, SessionError> {
-    let mut answers = Vec::new();
+    let mut results = Vec::new();
     for chunk in statements.chunks(BATCH) {
         let mut result = session.connection().query_iter(chunk.join(";"))?;
         while let Some(rows) = result.iter() {
-            answers.push(rows.map(|row| row.map(named)).collect::<Result<Vec<Row>, _>>()?);
+            results.push(rows.map(|row| row.map(named)).collect::<Result<Vec<Row>, _>>()?);
         }
     }
-    if answers.len() == statements.len() {
-        Ok(answers)
+    if results.len() == statements.len() {
+        Ok(results)
     } else {
-        Err(SessionError::unexpected(format!("{} results for {} statements", answers.len(), statements.len())))
+        Err(SessionError::unexpected(format!("{} results for {} statements", results.len(), statements.len())))
     }
 }
 

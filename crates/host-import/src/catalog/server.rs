@@ -1,4 +1,4 @@
-//! Reads a server's settings, and the source's replication and the import account's grants.
+//! Reads a server's settings, the source's replication channels, and the import account's grants.
 
 use std::collections::BTreeMap;
 

@@ -20,12 +20,12 @@ const MIN_IDLE_TIME: Duration = Duration::from_secs(5);
 const OPEN_TRANSACTION_SECONDS: u64 = 3;
 
 impl Run<'_> {
-    /// Does the work that needs no pause, and finds the obstacles before the operator stops the applications.
+    /// Does the work that needs no pause, and finds blocking problems before the operator stops the applications.
     pub fn prepare_manual_cutover(&mut self) -> Result<(), Error> {
         self.require_log()?;
         let mut session = source::open_short(self.source()?)?;
         freeze::require_standalone(&mut session)?;
-        // Only the privilege matters so far.
+        // This call only checks that the account has the required privilege.
         freeze::oldest_uncommitted_seconds(&mut session)?;
         self.refresh_for_cutover()?;
         self.converge()?;
@@ -73,7 +73,7 @@ impl Run<'_> {
         if self.plan.check.follows { Ok(()) } else { Err(Error::Noted(Note::new("import-job-manual-needs-log"))) }
     }
 
-    /// Without the estimated sizes, which change by themselves.
+    /// Omits the estimated sizes, which change by themselves.
     fn source_definitions(&self) -> Result<Vec<Schema>, Error> {
         let (server, options) = (self.source()?, Options { skip_accounts: true, ..self.job.options.clone() });
         let mut schemas = catalog::read(&mut source::open(server)?, server, &options)?.schemas;

@@ -1,12 +1,14 @@
 //! Gives `INSERT IGNORE` and `REPLACE` the result that they have on the source.
 //!
-//! Neither is passed on: `IGNORE` also hides invalid values, and both would drop a row whose key equals another only in a
-//! converted collation. A repeated key counts only if its bytes are identical, which makes it equal in every collation.
+//! Neither is sent to the target: `IGNORE` also hides invalid values, and both would drop a row whose key equals
+//! another only in a converted collation. A repeated key counts only if its bytes are identical, which makes it equal
+//! in every collation.
 
 use host_database::mariadb::{Session, SessionError, literal, quote};
 use wire::database::import::OnDuplicate;
 
-/// The session variable that counts the skipped or replaced rows. It turns NULL at the first key that is not identical.
+/// The session variable that counts the skipped or replaced rows. It becomes NULL at the first key that is not
+/// identical.
 pub(super) const COUNTER: &str = "@repeated_rows";
 
 /// The clause that applies the rule to an `INSERT` into a staged table. `None` if the result could differ from the source's.

@@ -1,4 +1,4 @@
-//! Inserts one batch, and proves that the server has stored its values without a warning.
+//! Inserts one batch, and verifies that the server has stored its values without a warning.
 
 use host_database::mariadb::zoned::ZonedTable;
 use host_database::mariadb::{Session, SessionError, code, literal, quote};
@@ -24,17 +24,17 @@ pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable
         error => error.into(),
     };
     let columns: Vec<_> = head.columns.iter().map(|column| quote(column)).collect();
-    // Without a zone of its own, the dump is read in the server's.
+    // A dump that sets no time zone is read in the server's.
     let zoned = zoned.filter(|_| head.time_zone.is_some());
     let buffer = zoned.map(|zoned| zoned.create_buffer(session, &columns)).transpose().map_err(rejected)?;
-    if let Some(zoned) = zoned.filter(|_| values.windows(7).any(|word| word.eq_ignore_ascii_case(b"DEFAULT"))) {
+    if let Some(zoned) = zoned.filter(|_| values.windows(7).any(|window| window.eq_ignore_ascii_case(b"DEFAULT"))) {
         zoned.copy_defaults(session, &columns).map_err(rejected)?;
     }
     let statement = statement(buffer.as_deref().unwrap_or(&table), &head, values)
         .map_err(|error| rejected(SessionError::unexpected(error.to_string())))?;
     let time_zone = head.time_zone.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
     session.change(&format!("SET SESSION time_zone = {time_zone}")).map_err(rejected)?;
-    let mut if_unproven = None;
+    let mut unproven_error = None;
     for mut statement in [statement].into_iter().chain(zoned.map(|zoned| zoned.flush_buffer(&columns))) {
         match execute(session, &statement, None) {
             Err(SessionError::Refused(error)) if error.code == code::DUPLICATE_KEY => {
@@ -47,7 +47,7 @@ pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable
                     Err(SessionError::Refused(error)) if error.code == code::DUPLICATE_KEY => return Err(unproven()),
                     outcome => outcome.map_err(rejected)?,
                 }
-                if_unproven = Some(unproven());
+                unproven_error = Some(unproven());
             }
             outcome => outcome.map_err(rejected)?,
         }
@@ -55,7 +55,7 @@ pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable
             return Err(failure(Note::new("import-dump-rows-altered"), &warning));
         }
     }
-    let Some(error) = if_unproven else { return Ok(0) };
+    let Some(error) = unproven_error else { return Ok(0) };
     session.first::<Option<u64>>(&format!("SELECT {COUNTER}"))?.flatten().ok_or(error)
 }
 
@@ -111,14 +111,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_head_is_rebuilt_from_quoted_names() {
+    fn insert_statements_quote_column_names_against_sql_injection() {
         let head = InsertHead { columns: vec!["a`) SELECT 1; --".into(), "b".into()], ..InsertHead::default() };
         let built = statement("`staged`.`t`", &head, b"(1,2)".to_vec()).unwrap();
         assert_eq!(built, "INSERT INTO `staged`.`t` (`a``) SELECT 1; --`,`b`) VALUES (1,2)");
     }
 
     #[test]
-    fn an_empty_enum_does_not_hide_the_warning_that_matters() {
+    fn other_warnings_take_precedence_over_empty_enum_warnings() {
         let truncated = |column: &str| (DATA_TRUNCATED, format!("Data truncated for column '{column}' at row 1"));
         let (warnings, enums) = ([truncated("state"), truncated("name")], ["state".to_owned()]);
         assert_eq!(most_relevant(&warnings, &enums), warnings[1].1);

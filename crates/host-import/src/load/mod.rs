@@ -20,8 +20,9 @@ use crate::staging::Staging;
 use crate::target::Target;
 
 const HOLD_PAUSE: Duration = Duration::from_millis(100);
-/// Tables arrive in any order. Unique keys stay checked, because a converted collation may make two values equal. A note
-/// reports only what the source does too, even in a strict mode, such as rounding a number to the scale of its column.
+/// Tables arrive in any order. Unique keys stay checked, because a converted collation may make two values equal. SQL
+/// notes are off: they report only conversions that the source makes too, even in a strict mode, such as rounding a
+/// number to the scale of its column.
 const SETTINGS: &str = "SET SESSION foreign_key_checks = 0, unique_checks = 1, check_constraint_checks = 1, \
      sql_notes = 0, max_error_count = 65535";
 /// MySQL rounds the fractional seconds that a column cannot hold, but MariaDB truncates them.
@@ -129,8 +130,8 @@ impl Load {
         let mut session = idle.map_or_else(|| self.connect(), Ok)?;
         control.checkpoint()?;
         let table = batch.head.table.clone();
-        let repeated = insert::run(&mut session, &self.staged_schema(&table)?, self.zoned.get(&table), batch)?;
-        *lock(&self.repeated).entry(table).or_default() += repeated;
+        let duplicates = insert::run(&mut session, &self.staged_schema(&table)?, self.zoned.get(&table), batch)?;
+        *lock(&self.repeated).entry(table).or_default() += duplicates;
         control.advance(0, bytes);
         lock(&self.idle).push(session);
         Ok(())
@@ -147,9 +148,9 @@ impl Load {
 
     fn close(&self, rows: &[(TableId, u64)], is_abandoned: &dyn Fn() -> bool) -> Result<(), Error> {
         let (mut session, control) = (self.target.open()?, self.lease.control());
-        let repeated = |table| lock(&self.repeated).get(table).copied().unwrap_or(0);
+        let duplicates = |table| lock(&self.repeated).get(table).copied().unwrap_or(0);
         let counts: BTreeMap<_, _> =
-            rows.iter().map(|(table, rows)| (table, rows.saturating_sub(repeated(table)))).collect();
+            rows.iter().map(|(table, rows)| (table, rows.saturating_sub(duplicates(table)))).collect();
         for table in &self.tables {
             if is_abandoned() {
                 control.cancel();
@@ -187,7 +188,7 @@ fn require_single_statements(session: &mut Session, staging: &Staging, plan: &Pl
                     let note = Note::new("import-dump-object-syntax").with("error", error);
                     return Err(Error::Noted(note.with("name", format!("{}.{}", schema.name, object.name))));
                 }
-                // The rehearsal reports other faults of the definition.
+                // The rehearsal reports other errors in the definition.
                 Ok(_) | Err(SessionError::Refused(_) | SessionError::Missing(_) | SessionError::Denied(_)) => {}
                 Err(error) => return Err(error.into()),
             }

@@ -1,4 +1,4 @@
-//! Clears the destination schemas after the swap.
+//! Drops the replaced objects after the swap.
 
 use host_database::mariadb::{Session, qualified};
 use host_database::swap::{self, digest};
@@ -11,7 +11,7 @@ use crate::staging::state::State;
 use crate::staging::{Staging, hidden_name};
 
 impl Record {
-    /// Removes the rest of the old contents from the destinations, once the publication has begun.
+    /// Removes the remaining old objects from the destination schemas, once the publication has begun.
     pub(super) fn clear(&mut self, session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
         if !self.is_finished {
             for schema in &self.schemas {
@@ -24,7 +24,8 @@ impl Record {
         if self.swap.is_none() { self.finish_earlier_release(session, staging, plan) } else { Ok(()) }
     }
 
-    /// Release 5afc82c0 began by taking the old tables out of service, and moved the tables in several steps.
+    /// Completes a publication that version 5afc82c0 started. That version hid the old tables first, and renamed the
+    /// tables in several steps.
     fn finish_earlier_release(&self, session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
         let mut moves = Vec::new();
         for schema in &self.schemas {

@@ -1,4 +1,5 @@
-//! What a publication records before it touches a live schema. Afterwards, old and new contents cannot be told apart.
+//! The state that a publication stores before it changes a live schema. Afterwards, old and new contents cannot be
+//! distinguished.
 
 use host_database::mariadb::keys::Key;
 use host_database::mariadb::{Session, quote};
@@ -15,14 +16,14 @@ const STATE_KEY: &str = "replaced";
 #[derive(Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub(crate) struct Record {
-    /// Release 5afc82c0 recorded none.
+    /// `None` in a record of version 5afc82c0.
     pub(super) swap: Option<Swap>,
-    /// The destinations that did not exist.
+    /// The destination schemas that the publication creates.
     pub(super) created: Vec<String>,
     pub(super) schemas: Vec<ReplacedSchema>,
-    /// Foreign keys of tables that stay, into tables that are replaced.
+    /// Foreign keys from tables outside the import to replaced tables.
     pub(super) incoming_keys: Vec<Key>,
-    /// Nothing old is left in the destinations.
+    /// All old objects have been removed from the destination schemas.
     pub(super) is_finished: bool,
 }
 

@@ -1,5 +1,6 @@
-//! Sets aside what `--replace` replaces. The tables of each schema move to a schema of their own, in which one more table
-//! holds the definitions of the views, routines, triggers and events. Only the operator ever drops that schema.
+//! Archives the schemas that `--replace` replaces. The tables of each schema move to a schema of their own, in which
+//! one more table holds the definitions of the views, routines, triggers and events. Only the operator ever drops that
+//! schema.
 
 use host_database::mariadb::keys::Key;
 use host_database::mariadb::{Session, SessionError, literal, quote};
@@ -46,7 +47,7 @@ pub(super) fn discard(session: &mut Session, id: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Fails if one of the keys would be left without its table.
+/// The foreign keys from other schemas to the replaced tables. Fails if one would lose its parent table.
 pub(super) fn incoming_keys(session: &mut Session, occupied: &[(&PlannedSchema, Contents)]) -> Result<Vec<Key>, Error> {
     if occupied.is_empty() {
         return Ok(vec![]);
@@ -97,7 +98,7 @@ fn save_definitions(session: &mut Session, schema: &ReplacedSchema) -> Result<()
 /// The object's values for the table of definitions.
 fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Result<String, SessionError> {
     let query = format!("SHOW CREATE {} {}", object.kind, qualified(schema, &object.name));
-    let shown = match object.in_dialect(session, |session| session.named(&query)) {
+    let create_row = match object.in_dialect(session, |session| session.named(&query)) {
         // The server cannot open a broken view, but still has its text.
         Err(SessionError::Refused(_) | SessionError::Missing(_)) if object.kind == "VIEW" => session.named(&format!(
             "SELECT CONCAT({}, view_definition) AS `create view`, collation_connection FROM information_schema.views \
@@ -106,15 +107,15 @@ fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Res
             literal(schema),
             literal(&object.name)
         )),
-        shown => shown,
+        create_row => create_row,
     };
-    let shown = shown?.pop().unwrap_or_default();
-    let statement = shown
+    let create_row = create_row?.pop().unwrap_or_default();
+    let statement = create_row
         .get(&format!("create {}", object.kind.to_ascii_lowercase()))
-        .or_else(|| shown.get("sql original statement"))
+        .or_else(|| create_row.get("sql original statement"))
         .ok_or_else(|| SessionError::unexpected("the definition is not valid UTF-8"))?;
     let settings = ["sql_mode", "time_zone", "collation_connection"]
-        .map(|name| shown.get(name).map_or_else(|| "NULL".to_owned(), |value| literal(value)));
+        .map(|name| create_row.get(name).map_or_else(|| "NULL".to_owned(), |value| literal(value)));
     Ok(format!("{}, {}, {}, {}", literal(&object.kind), literal(&object.name), literal(statement), settings.join(", ")))
 }
 

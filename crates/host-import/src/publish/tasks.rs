@@ -27,7 +27,7 @@ pub(super) enum Task<'p> {
         table: &'p str,
         default: SequenceDefault,
     },
-    /// Of a table outside the import. It has followed the replaced table that it refers to.
+    /// A foreign key of a table outside the import. The rename has redirected it to the replaced table.
     ForeignKey(&'p Key),
 }
 

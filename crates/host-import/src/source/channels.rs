@@ -10,12 +10,12 @@ pub(crate) struct Channel(BTreeMap<String, String>);
 
 impl Channel {
     pub fn read_all(session: &mut Session) -> Result<Vec<Self>, SessionError> {
-        let forms = ["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
-        // Only a form that this server does not know is skipped. A missing privilege must not hide a channel.
-        let mut answers = forms.iter().map(|form| session.named(form));
-        let answer =
-            answers.find(|answer| !matches!(answer, Err(SessionError::Refused(why)) if why.code == code::SYNTAX));
-        Ok(answer.transpose()?.unwrap_or_default().into_iter().map(Self::new).collect())
+        let statements = ["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
+        // Skip only a syntax that this server does not support. A missing privilege must not hide a channel.
+        let mut results = statements.iter().map(|statement| session.named(statement));
+        let result =
+            results.find(|result| !matches!(result, Err(SessionError::Refused(why)) if why.code == code::SYNTAX));
+        Ok(result.transpose()?.unwrap_or_default().into_iter().map(Self::new).collect())
     }
 
     fn new(row: BTreeMap<String, String>) -> Self {
@@ -27,7 +27,7 @@ impl Channel {
         self.0.get(name).map_or("", String::as_str)
     }
 
-    /// `HOST:PORT` of the other server.
+    /// `HOST:PORT` of the upstream server.
     pub fn peer(&self) -> String {
         format!("{}:{}", self.field("source_host"), self.field("source_port"))
     }
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn unapplied_events_and_errors_count_as_behind() {
+    fn channel_with_unapplied_events_or_errors_is_behind() {
         let old = ["master_log_file", "read_master_log_pos", "relay_master_log_file", "exec_master_log_pos"];
         let new = ["source_log_file", "read_source_log_pos", "relay_source_log_file", "exec_source_log_pos"];
         for (values, errno, expected) in [

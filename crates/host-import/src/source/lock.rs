@@ -1,4 +1,4 @@
-//! Blocks the source's writers for a moment. Each lock has a session of its own, so that it ends with the attempt.
+//! Briefly blocks writes on the source. Each lock has its own session, so it is released when the attempt ends.
 
 use std::sync::mpsc;
 use std::thread::{scope, sleep};
@@ -11,30 +11,30 @@ use wire::database::import::Options;
 
 use super::{error, open_short};
 
-/// For the whole statement. `lock_wait_timeout` applies to each of its locks, while writers wait behind the earlier ones.
+/// Timeout of the whole statement. `lock_wait_timeout` is per lock, and locks already taken block writers meanwhile.
 const LOCK_WAIT: Duration = Duration::from_millis(600);
-/// If this host stalls or loses its connection, the source ends the session and so the lock.
+/// If this host stalls or disconnects, the source closes the session, which releases the lock.
 const TIMEOUTS: &str = "SET SESSION lock_wait_timeout = 1, wait_timeout = 1";
 const CONTENTION: [u16; 4] = [code::LOCK_WAIT_TIMEOUT, code::DEADLOCK, code::STATEMENT_KILLED, code::CONNECTION_KILLED];
 const SAMPLES: u32 = 50;
 const SAMPLE_PAUSE: Duration = Duration::from_millis(10);
-/// Without the statements that only wait for a timer or a named lock.
+/// Lists running statements, except those that only sleep or wait for a named lock.
 const STATEMENTS: &str = "SELECT ID, TIME, CAST(LEFT(INFO, 4000) AS BINARY) FROM information_schema.PROCESSLIST \
      WHERE ID <> CONNECTION_ID() AND INFO IS NOT NULL \
      AND NOT (IFNULL(STATE, '') IN ('User sleep', 'User lock') AND INFO NOT LIKE '%FROM%')";
 
 pub(super) enum Attempt<T> {
     Done(T),
-    /// Other sessions were in the way.
+    /// Lock contention or timeout.
     Blocked,
-    /// The account may not take this lock.
+    /// The account lacks the privilege for this lock.
     Refused(SessionError),
 }
 
 /// Runs `work` under the global read lock.
 ///
-/// The lock includes a flush, which waits for every table in use. Even if it gives up, MySQL makes all new statements on
-/// such a table wait for its present users. The flush therefore starts only while no table is in use for long.
+/// The lock includes a flush, which waits for every table in use. Even if the flush is cancelled, MySQL blocks new
+/// statements on such a table until the running ones finish. So flush only while no statement is long-running.
 pub(super) fn globally<T>(
     server: &ExternalServer,
     monitor: &mut Session,
@@ -49,14 +49,14 @@ pub(super) fn globally<T>(
     }
 }
 
-/// Runs `work` while the selected schemas' tables are locked. This waits for their open transactions, but not for queries.
+/// Runs `work` while the selected schemas' tables are locked. This waits for open transactions, but not for queries.
 pub(super) fn tables<T>(
     server: &ExternalServer,
     monitor: &mut Session,
     options: &Options,
     work: impl FnOnce(&mut Session) -> Result<T, Error>,
 ) -> Result<Attempt<T>, Error> {
-    // The plan lacks the tables that were created since.
+    // Query the tables, because the plan lacks newly created ones.
     let query = "SELECT table_schema, table_name FROM information_schema.TABLES WHERE table_type = 'BASE TABLE'";
     let mut tables: Vec<(String, String)> = monitor.rows(query).map_err(error)?;
     tables.retain(|(schema, _)| {
@@ -96,7 +96,7 @@ fn hold<T>(
         Some(Err(error)) => return Ok(Attempt::Refused(error)),
     }
     let result = work(&mut holder);
-    // The same session proves that the lock has lasted.
+    // If `UNLOCK` succeeds, the session survived, so the lock was held throughout.
     match (result, holder.change("UNLOCK TABLES")) {
         (Err(error), Ok(_)) => Err(error),
         (Ok(value), Ok(_)) => Ok(Attempt::Done(value)),
@@ -104,9 +104,9 @@ fn hold<T>(
     }
 }
 
-/// Returns true at a moment when all running statements have only just begun.
+/// Waits until no long-running statement would block a flush. Returns false on timeout.
 fn await_short_statements(session: &mut Session) -> Result<bool, SessionError> {
-    // Without the PROCESS privilege, which this needs too, the list would show only this account's sessions.
+    // Checks the PROCESS privilege. Without it, the process list would show only this account's sessions.
     session.change("SHOW ENGINE INNODB STATUS")?;
     let mut earlier = Activity::read(session)?;
     for _ in 0..SAMPLES {
@@ -120,10 +120,10 @@ fn await_short_statements(session: &mut Session) -> Result<bool, SessionError> {
     Ok(false)
 }
 
-/// What the source's other sessions are doing. Names and statements are in lower case.
+/// A sample of the source's other sessions. Names and statements are in lower case.
 struct Activity {
     tables_in_use: Vec<String>,
-    /// The session, the age in seconds, and the text.
+    /// Session ID, age in seconds, and SQL text.
     statements: Vec<(u64, i64, String)>,
 }
 
@@ -142,10 +142,10 @@ impl Activity {
     fn would_block_flush(&self, earlier: &Self) -> bool {
         let is_long = |(id, seconds, text): &(u64, i64, String)| {
             let was_running = earlier.statements.iter().any(|other| other.0 == *id && other.2 == *text);
-            // The age is rounded, so that 1 can mean a moment.
+            // `TIME` has a resolution of one second, so 1 may be a few milliseconds.
             *seconds > 1 || (was_running && !is_write(text))
         };
-        // For example under `LOCK TABLES`, whose session can be idle.
+        // A table in use without a statement, such as under `LOCK TABLES` in an idle session.
         let is_held = |table: &String| {
             earlier.tables_in_use.contains(table) && !self.statements.iter().any(|(_, _, text)| text.contains(table))
         };
@@ -153,7 +153,7 @@ impl Activity {
     }
 }
 
-/// The global lock waits for these before its flush starts, so that giving up leaves no trace.
+/// The global lock waits for writes before it flushes, so a timeout during a write does not block later statements.
 fn is_write(statement: &str) -> bool {
     let first = import::lexer::tokens(statement).find(import::lexer::Token::is_code);
     first.is_some_and(|first| ["insert", "update", "delete", "replace", "commit"].contains(&first.text))
@@ -164,7 +164,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_flush_starts_only_if_no_table_is_in_use_for_long() {
+    fn long_statements_and_idle_table_locks_block_a_flush() {
         let activity = |table: &str, seconds, text: &str| Activity {
             tables_in_use: table.split_terminator(' ').map(str::to_owned).collect(),
             statements: text.split_terminator(';').map(|text| (7, seconds, text.to_owned())).collect(),

@@ -1,4 +1,4 @@
-//! Starts sessions that all see the source at one position of its binary log, without a lock wherever possible.
+//! Starts sessions that all see the source at the same binlog position, without a lock where possible.
 
 use std::panic::resume_unwind;
 use std::thread::{scope, sleep};
@@ -15,19 +15,19 @@ use super::{BUSY, error, identity, open_all, open_short, position};
 use crate::control::Control;
 use crate::record::Cursor;
 
-/// How long each round tries to do without a lock.
+/// How long each round tries to get a snapshot without a lock.
 const LOCK_FREE_TIMEOUT: Duration = Duration::from_secs(1);
 const RETRY_PAUSE: Duration = Duration::from_millis(2);
 const ROUNDS: u32 = 10;
 /// A snapshot without a position can fall back to one session, so it gives up earlier.
 const ROUNDS_WITHOUT_POSITION: u32 = 2;
-/// Lets the writers that have waited for a lock finish.
+/// Lets the writes that the lock has blocked finish.
 const ROUND_PAUSE: Duration = Duration::from_secs(2);
 
 /// Sessions that all see the same state of the transactional tables.
 pub(crate) struct Snapshot {
     pub sessions: Vec<Session>,
-    /// Only if it was requested.
+    /// Set only if the position was requested.
     pub cursor: Option<Cursor>,
     pub taken: Instant,
 }
@@ -59,7 +59,7 @@ impl Snapshot {
     }
 }
 
-/// Only a lock makes several sessions agree. A single session needs none.
+/// Several sessions need a lock to see the same state. Falls back to a single session, which needs none.
 fn begin_without_position(
     server: &ExternalServer,
     monitor: &mut Session,
@@ -77,7 +77,7 @@ fn begin_without_position(
     begin(sessions)
 }
 
-/// MariaDB reports the position of each session's snapshot. If they keep differing, the largest group remains.
+/// MariaDB reports each session's snapshot position. If they keep differing, only the largest matching group is kept.
 fn begin_on_mariadb(monitor: &mut Session, sessions: &mut Vec<Session>) -> Result<Option<Position>, Error> {
     // The worker may already have applied a transaction that is logged but not yet committed.
     let Some(logged) = position(monitor)? else { return begin(sessions).map(|()| None) };
@@ -87,7 +87,7 @@ fn begin_on_mariadb(monitor: &mut Session, sessions: &mut Vec<Session>) -> Resul
         let positions = sessions.iter_mut().map(snapshot_position).collect::<Result<Vec<_>, _>>()?;
         let count = |position: &Position| positions.iter().filter(|other| *other == position).count();
         let Some(best) = positions.iter().max_by_key(|position| count(position)) else { return Ok(None) };
-        // Later on, half of the sessions are enough, and finally any number.
+        // Halve the required number of matching sessions after each `LOCK_FREE_TIMEOUT`.
         let needed = sessions.len() >> (started.elapsed().as_millis() / LOCK_FREE_TIMEOUT.as_millis()).min(8);
         if needed == 0 || (count(best) >= needed && best.has_reached(&logged)) {
             let mut agrees = positions.iter().map(|position| position == best);
@@ -154,7 +154,7 @@ fn is_committing(session: &mut Session) -> Result<bool, SessionError> {
     Ok(owned.is_none_or(|owned| !owned.is_empty()) || anonymous.is_none_or(|(_, count)| count != "0"))
 }
 
-/// In parallel, so that it takes one round trip.
+/// Starts the transactions in parallel, so that it takes one round trip.
 fn begin(sessions: &mut [Session]) -> Result<(), Error> {
     scope(|threads| {
         let start = |session: &mut Session| session.change("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");

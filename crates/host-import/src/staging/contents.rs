@@ -1,4 +1,4 @@
-//! Lists what a schema of the target holds. Each query names one schema, so that the server opens no other.
+//! Lists the tables and objects of a target schema. Each query filters by schema, so that the server opens no other.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +25,7 @@ impl StoredObject {
         self.in_dialect(session, |session| session.change(&statement).map(drop))
     }
 
-    /// Before MariaDB 11.4, only the Oracle mode knows packages.
+    /// Runs `work` in an SQL mode that supports this object. Before MariaDB 11.4, packages need the Oracle mode.
     pub fn in_dialect<T>(
         &self,
         session: &mut Session,
@@ -51,7 +51,7 @@ pub(crate) struct Contents {
 }
 
 impl Contents {
-    /// Without routines, triggers and events.
+    /// Like [`Self::read`], without routines, triggers and events.
     pub fn read_tables(session: &mut Session, schema: &str) -> Result<Self, SessionError> {
         let ignores_case = session.first("SELECT @@GLOBAL.lower_case_table_names <> 0")? == Some(true);
         let mut contents = Self { tables: BTreeSet::new(), objects: vec![], replicated_events: vec![], ignores_case };

@@ -6,7 +6,7 @@ use host_database::swap::stale_triggers;
 use host_system::Error;
 use wire::database::import::{Object, ObjectKind};
 
-/// Errors that say nothing about the statement: a full disk (1021, 1114), no memory (1037, 1041), a shutdown or a kill
+/// Errors that the statement did not cause: a full disk (1021, 1114), no memory (1037, 1041), a shutdown or a kill
 /// (1053, 1317, 1927), a failed commit (1180), a lock conflict (1205, 1213) and a read-only server (1290).
 const TRANSIENT: [u16; 11] = [1021, 1037, 1041, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927];
 
@@ -27,7 +27,7 @@ pub(crate) fn without_key_checks<T>(
     session.with_settings(&[("foreign_key_checks", "0")], work)
 }
 
-/// Runs `statement`, a form of the object's definition, in `schema` and with the settings that the object keeps.
+/// Runs `statement`, the object's rewritten definition, in `schema` with the object's stored session settings.
 pub(crate) fn create_object(
     session: &mut Session,
     schema: &str,
@@ -40,7 +40,7 @@ pub(crate) fn create_object(
     let collation = object.collation_connection.as_deref().map(literal);
     let mut settings = vec![("time_zone", time_zone.as_str())];
     settings.extend(collation.as_deref().map(|collation| ("collation_connection", collation)));
-    // A view keeps no mode, and the server's default one might read its text differently.
+    // A view stores no `sql_mode`, and the server's default mode might parse its text differently.
     if object.sql_mode.is_some() || object.kind != ObjectKind::View {
         settings.push(("sql_mode", sql_mode.as_str()));
     }
@@ -48,8 +48,8 @@ pub(crate) fn create_object(
     session.with_settings(&settings, |session| stale_triggers::create(session, statement))
 }
 
-/// Attempts the tasks in order, and the rejected ones again for as long as that helps, because they may depend on each other.
-/// Returns those that remain, each with the server's last answer.
+/// Runs the tasks in order, and retries the rejected ones while any succeeds, because they may depend on each other.
+/// Returns the remaining tasks with their last errors.
 pub(crate) fn run_until_stable<T>(
     session: &mut Session,
     mut tasks: Vec<T>,
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_fault_of_the_statement_is_a_rejection() {
+    fn transient_errors_are_not_rejections() {
         for (error, is_rejection) in [
             (SessionError::refused(1064, "syntax"), true),
             (SessionError::Missing("no table".into()), true),

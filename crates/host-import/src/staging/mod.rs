@@ -1,4 +1,4 @@
-//! The staging schemas, in which an import's tables grow out of the clients' sight.
+//! The staging schemas, which hold the imported tables until publication. Clients do not use them.
 
 pub(crate) mod contents;
 pub(crate) mod execute;
@@ -26,7 +26,7 @@ use crate::publish::record::Record;
 #[derive(Clone, Debug)]
 pub struct Staging {
     id: String,
-    /// The final names.
+    /// The schemas' final names.
     schemas: BTreeSet<String>,
 }
 
@@ -48,7 +48,7 @@ impl Staging {
         format!("{}{}", prefix(&self.id), digest(schema))
     }
 
-    /// Makes the staged tables those of the plan, and returns the ones that it created. The others keep their rows.
+    /// Makes the staged tables match the plan, and returns those that it created. The others keep their rows.
     pub fn reconcile(&self, session: &mut Session, plan: &Plan) -> Result<Vec<TableId>, Error> {
         let state = State::staged(&self.id);
         if State::published(&self.id).exists(session)? {
@@ -58,7 +58,8 @@ impl Staging {
         without_key_checks(session, |session| {
             Record::discard(session, &self.id)?;
             let missing = self.missing(session, plan)?;
-            // Before the tables change, so that an interruption cannot leave a fingerprint on another definition.
+            // Delete the fingerprints first, so that an interruption cannot leave one that describes another
+            // definition.
             state.delete(session, missing.iter().map(fingerprint_key))?;
             self.prune(session, plan, &missing)?;
             let created: Vec<_> = plan.tables().filter(|(id, _)| missing.contains(id)).collect();
@@ -69,18 +70,18 @@ impl Staging {
                 self.create_table(session, id, table).map_err(|error| error.describe(id))?;
             }
             state.write(session, created.iter().map(|(id, table)| (fingerprint_key(id), digest(&table.create))))?;
-            // Leaves fewer for the cutover's pause.
+            // Raising the counters now shortens the cutover's write pause.
             self.raise_counters(session, plan)?;
             Ok(created.into_iter().map(|(id, _)| id).collect())
         })
     }
 
-    /// The next [`Self::reconcile`] creates the table again.
+    /// Makes the next [`Self::reconcile`] recreate the table.
     pub(crate) fn discard_table(&self, session: &mut Session, id: &TableId) -> Result<(), Error> {
         Ok(State::staged(&self.id).delete(session, [fingerprint_key(id)])?)
     }
 
-    /// The tables of the plan that are not staged with its definition.
+    /// The planned tables that are not staged, or are staged with another definition.
     pub(crate) fn missing(&self, session: &mut Session, plan: &Plan) -> Result<BTreeSet<TableId>, Error> {
         let fingerprints = State::staged(&self.id).read(session)?;
         let mut missing = BTreeSet::new();
@@ -97,7 +98,7 @@ impl Staging {
         Ok(missing)
     }
 
-    /// Keeps the source's deleted and skipped `AUTO_INCREMENT` values from being used again.
+    /// Raises the `AUTO_INCREMENT` counters to the source's, so that deleted and skipped values are not reused.
     pub(crate) fn raise_counters(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
         for schema in &plan.schemas {
             let name = self.name_of(&schema.name);
@@ -109,8 +110,8 @@ impl Staging {
             ))?;
             let counters: BTreeMap<_, _> = counters.into_iter().collect();
             for table in &schema.tables {
-                if let (Some(wanted), Some(now)) = (table.auto_increment, counters.get(&staged.fold(&table.name)))
-                    && *now < wanted
+                if let (Some(wanted), Some(current)) = (table.auto_increment, counters.get(&staged.fold(&table.name)))
+                    && *current < wanted
                 {
                     session
                         .change(&format!("ALTER TABLE {} AUTO_INCREMENT = {wanted}", qualified(&name, &table.name)))?;
@@ -120,7 +121,7 @@ impl Staging {
         Ok(())
     }
 
-    /// Leaves exactly the plan's schemas, with only the tables that are current.
+    /// Creates missing staging schemas, and drops unplanned schemas and outdated tables.
     fn prune(&self, session: &mut Session, plan: &Plan, missing: &BTreeSet<TableId>) -> Result<(), Error> {
         let mut unused = contents::schemas_with_prefix(session, &prefix(&self.id))?;
         for schema in &plan.schemas {
@@ -130,7 +131,7 @@ impl Staging {
                 continue;
             }
             let staged = Contents::read(session, &name)?;
-            // What an interrupted rehearsal has left.
+            // Leftovers of an interrupted rehearsal.
             staged.objects.iter().try_for_each(|object| object.drop_from(session, &name))?;
             let is_current = |table: &&PlannedTable| {
                 !missing.contains(&TableId { schema: schema.name.clone(), table: table.name.clone() })
@@ -159,7 +160,7 @@ impl Staging {
 
 enum TableError {
     Server(SessionError),
-    /// A default's time occurs twice in the server's zone.
+    /// A `TIMESTAMP` literal is ambiguous in the server's time zone.
     Ambiguous(Note),
 }
 
@@ -180,9 +181,9 @@ impl TableError {
     }
 }
 
-/// Drops an import's staging schemas. Data that its publication has replaced stays.
+/// Drops an import's staging schemas. Keeps the data that its publication has replaced.
 pub fn remove(session: &mut Session, id: &str) -> Result<(), Error> {
-    // The import's events may have used other zones.
+    // The imported events may have changed the applier's time zone.
     applier_zone::reset(session)?;
     let schemas = contents::schemas_with_prefix(session, &prefix(id))?;
     let state = State::staged(id);

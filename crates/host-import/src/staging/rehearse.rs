@@ -1,4 +1,4 @@
-//! Proves, long before the cutover, that the target accepts the definitions.
+//! Tests before the cutover that the target accepts the definitions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,9 +43,9 @@ pub(crate) enum Cause {
 }
 
 impl Staging {
-    /// Creates all definitions on an empty server as the staging does, and continues after a rejection.
+    /// Creates all definitions on an empty server, as staging does, and collects the rejections.
     pub(crate) fn try_definitions(&self, session: &mut Session, plan: &Plan) -> Result<Vec<Rejection>, Error> {
-        // A syntax error quotes lines of the statement.
+        // Normalize the error: it may quote several lines of the statement, and staging schema names.
         let readable = |error: &str| {
             let error = error.split_whitespace().collect::<Vec<_>>().join(" ");
             self.schemas.iter().fold(error, |error, schema| error.replace(&self.name_of(schema), schema))
@@ -78,8 +78,8 @@ impl Staging {
         Ok(rejections)
     }
 
-    /// Creates each object in the staging schemas, and drops it again. Triggers are created on empty copies of their tables,
-    /// and events disabled, so that an interruption leaves nothing that could fire.
+    /// Creates each object in the staging schemas, and drops it again. Triggers are created on empty copies of their
+    /// tables, and events are disabled, so that an interruption leaves nothing that could fire.
     pub fn rehearse(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
         self.clear_rehearsal(session, plan)?;
         let rejected = self.try_objects(session, plan);
@@ -94,7 +94,7 @@ impl Staging {
         Err(Error::Noted(note.with("error", rejection(error)?.replace(&self.name_of(&schema.name), &schema.name))))
     }
 
-    /// Returns the rejected ones.
+    /// Returns the rejected objects.
     fn try_objects<'p>(&self, session: &mut Session, plan: &'p Plan) -> Result<Vec<(Placed<'p>, SessionError)>, Error> {
         let mut objects: Vec<_> =
             plan.schemas.iter().flat_map(|schema| schema.objects.iter().map(move |object| (schema, object))).collect();
@@ -131,7 +131,7 @@ impl Staging {
             let name = self.name_of(&schema.name);
             let staged = Contents::read(session, &name)?;
             let copies: BTreeSet<_> = schema.tables.iter().map(|table| hidden_name(&table.name)).collect();
-            // Their triggers go with them.
+            // This also drops their triggers.
             drop_tables(session, &name, staged.tables.intersection(&copies))?;
             let mut others = staged.objects.iter().filter(|object| object.table.is_none());
             others.try_for_each(|object| object.drop_from(session, &name))?;
@@ -146,10 +146,10 @@ fn names_in(schema: &PlannedSchema) -> BTreeSet<&str> {
     schema.tables.iter().map(|table| table.name.as_str()).chain(objects).collect()
 }
 
-/// Whether a view refers to something that is gone or not imported. Publication reports those, and continues.
+/// Whether a view refers to a missing or non-imported object. Publication reports such views and continues.
 fn is_dangling_view(object: &Object, error: &SessionError) -> bool {
     // A server prints a stored function's name in backticks. A bare one is a built-in function that MariaDB lacks.
-    let names_stored_function = |reason: &str| {
+    let mentions_stored_function = |reason: &str| {
         lexer::code(&object.create).windows(2).any(|pair| {
             let is_named = |name: String| reason.contains(&format!(".{name} "));
             pair[0].kind == Kind::Identifier && pair[1].is("(") && pair[0].name().is_some_and(is_named)
@@ -159,7 +159,7 @@ fn is_dangling_view(object: &Object, error: &SessionError) -> bool {
         && match error {
             SessionError::Missing(_) | SessionError::Denied(_) => true,
             SessionError::Refused(reason) if reason.code == code::UNKNOWN_ROUTINE => {
-                names_stored_function(&reason.message)
+                mentions_stored_function(&reason.message)
             }
             SessionError::Refused(reason) => DANGLING.contains(&reason.code),
             _ => false,
@@ -171,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_broken_view_is_tolerated_and_an_incompatible_one_is_not() {
+    fn dangling_views_are_tolerated_but_incompatible_ones_are_not() {
         let refused = |code, message: &str| SessionError::refused(code, message);
         for (kind, error, is_tolerated) in [
             (ObjectKind::View, SessionError::Missing("Table 'other.t' doesn't exist".into()), true),

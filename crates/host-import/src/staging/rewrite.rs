@@ -1,4 +1,4 @@
-//! Adapts the plan's definitions to the place where they are created. No I/O.
+//! Rewrites planned definitions for the schema in which they are created. No I/O.
 
 use std::ops::Range;
 
@@ -26,7 +26,7 @@ pub(crate) fn keyword(kind: ObjectKind) -> &'static str {
     }
 }
 
-/// Separates the defaults that use a sequence: the server stores the sequence's schema, and `RENAME` does not update it.
+/// Separates the defaults that use a sequence: the server stores its schema name, which `RENAME` does not update.
 pub(crate) fn split_sequence_defaults(create: &str) -> (String, Vec<SequenceDefault>) {
     let code = code(create);
     let (mut edits, mut defaults) = (Vec::new(), Vec::new());
@@ -61,7 +61,7 @@ pub(crate) fn with_auto_increment(create: &str, value: Option<u64>) -> String {
     apply(create, edit.into_iter().collect())
 }
 
-/// The table that a trigger belongs to. A source that ignores case keeps the name as its author wrote it.
+/// The table that a trigger belongs to. A case-insensitive source keeps the name in the case that was typed.
 pub(crate) fn trigger_table<'p>(schema: &'p PlannedSchema, object: &Object) -> Option<&'p PlannedTable> {
     let header = Header::parse(object).filter(|_| object.kind == ObjectKind::Trigger)?;
     let name = header.code[header.table()?.1].name()?;
@@ -74,8 +74,8 @@ pub(crate) fn in_default_schema(object: &Object, table: Option<&str>) -> Option<
     Some(apply(&object.create, Header::parse(object)?.relocation(table)?))
 }
 
-/// Like [`in_default_schema`], but an event is disabled, and a view needs no definer and reads the schemas that `staged`
-/// returns for a schema and a name in it.
+/// Like [`in_default_schema`], but disables an event and gives a view `SQL SECURITY INVOKER`. `staged` maps a schema
+/// and a name in a view to the staging schema.
 pub(crate) fn for_rehearsal(
     object: &Object,
     table: Option<&str>,
@@ -94,7 +94,7 @@ pub(crate) fn for_rehearsal(
     Some(apply(&object.create, edits))
 }
 
-/// The tokens of a definition, with the positions of its first parts.
+/// The tokens of a `CREATE` statement, with the indexes of its object keyword and name.
 struct Header<'s> {
     code: Vec<Token<'s>>,
     keyword: usize,
@@ -140,7 +140,7 @@ impl<'s> Header<'s> {
     fn invoker_security(&self) -> Edit {
         let start = self.code[self.keyword].start;
         match self.code[..self.keyword] {
-            [.., security, who] if security.is("SECURITY") => (who.start..who.end(), "INVOKER".to_owned()),
+            [.., security, mode] if security.is("SECURITY") => (mode.start..mode.end(), "INVOKER".to_owned()),
             _ => (start..start, "SQL SECURITY INVOKER ".to_owned()),
         }
     }
@@ -162,7 +162,6 @@ fn name_at(code: &[Token<'_>], first: usize) -> Option<(usize, usize)> {
     (code.get(last)?.kind != Kind::Symbol).then_some((first, last))
 }
 
-/// The parenthesis that closes the one at `open`.
 fn closing(code: &[Token<'_>], open: usize) -> Option<usize> {
     let mut depth = 0_usize;
     (open..code.len()).find(|at| {
@@ -192,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rehearsed_object_stays_in_the_staging_schema_and_never_fires() {
+    fn rehearsal_rewrites_schemas_and_disables_events() {
         use ObjectKind::{Event, Procedure, Trigger, View};
         let staged = |schema: &str, name: &str| (schema == "shop" && name == "shop").then(|| "s".to_owned());
         for (kind, create, expected) in [
@@ -235,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trigger_finds_its_table_in_any_case() {
+    fn trigger_table_lookup_falls_back_to_ignoring_case() {
         let table = |name: &str| PlannedTable { name: name.to_owned(), ..PlannedTable::default() };
         let schema =
             PlannedSchema { tables: vec![table("t"), table("T"), table("orders")], ..PlannedSchema::default() };
@@ -259,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn the_counter_precedes_the_partitions() {
+    fn auto_increment_is_inserted_before_partition_by() {
         let create = "CREATE TABLE `(` (a int(11) COMMENT ')') PARTITION BY HASH (a)";
         let expected = "CREATE TABLE `(` (a int(11) COMMENT ')') AUTO_INCREMENT=7 PARTITION BY HASH (a)";
         assert_eq!(with_auto_increment(create, Some(7)), expected);

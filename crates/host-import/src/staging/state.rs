@@ -1,7 +1,7 @@
-//! What staging and publication must remember, in a table of names and values that fails over with the data.
+//! The state of staging and publication, in a key-value table that is replicated with the data.
 //!
-//! The table is renamed by the statement that makes the first live change, so its name tells whether publication has begun.
-//! It outlives the staging schemas, so that a completed publication can be repeated; the next import drops it.
+//! The statement that makes the first live change also renames this table, so its name shows whether publication has
+//! begun. It outlives the staging schemas, so that a completed publication can be repeated; the next import drops it.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +32,7 @@ impl State {
     }
 
     pub fn exists(&self, session: &mut Session) -> Result<bool, SessionError> {
-        // Unlike a look into `information_schema`, this waits for a RENAME whose client has died.
+        // Unlike a query of `information_schema`, this waits for a running `RENAME` whose client has died.
         match session.change(&format!("SELECT 1 FROM {} LIMIT 0", self.name())) {
             Ok(_) => Ok(true),
             Err(SessionError::Missing(_)) => Ok(false),

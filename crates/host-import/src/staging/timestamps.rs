@@ -1,13 +1,13 @@
 //! Converts the TIMESTAMP literals of a table's definition to the server's time zone.
 //!
-//! The definition cannot simply run in its own zone: the other Galera members would read its text in theirs.
+//! A session time zone would not work: the other Galera members would parse the statement in their own zone.
 
 use std::ops::Range;
 
 use host_database::mariadb::{Session, SessionError, literal};
 use import::lexer::{Kind, Token, code};
 
-/// A moment that the server's zone cannot express, because it lies in the hour that repeats when daylight saving time ends.
+/// A timestamp in the hour that repeats in the server's zone when daylight saving time ends.
 #[derive(Debug)]
 pub(super) struct Ambiguous(pub String);
 
@@ -21,7 +21,7 @@ pub(super) fn in_server_zone(
         let text = &create[range.clone()];
         let query = format!("SET STATEMENT time_zone = {} FOR SELECT CONCAT(UNIX_TIMESTAMP({text}))", literal(zone));
         let seconds: Option<String> = session.first(&query)?.flatten();
-        // The zero date means the same everywhere, and the server rejects an invalid one later.
+        // Skip the zero date, which has no zone, and invalid dates, which the server rejects later.
         let Some(seconds) = seconds.filter(|seconds| seconds.parse::<f64>().is_ok_and(|seconds| seconds > 0.0)) else {
             continue;
         };
@@ -40,8 +40,8 @@ pub(super) fn in_server_zone(
     Ok(Ok(result + &create[copied..]))
 }
 
-/// The literals that the server converts once, when it creates the table: defaults and the bounds of partitions. Those in
-/// generated columns and constraints are read anew in each session.
+/// The literals that the server converts once, when it creates the table: defaults and partition bounds. Those in
+/// generated columns and constraints are evaluated in each session.
 fn literals(create: &str) -> Vec<Range<usize>> {
     let code = code(create);
     let (mut found, mut depth, mut is_timestamp, mut is_past_columns) = (Vec::new(), 0_usize, false, false);
@@ -52,12 +52,12 @@ fn literals(create: &str) -> Vec<Range<usize>> {
         if depth == 1 && (token.is("(") || token.is(",")) {
             is_timestamp = is(2, "TIMESTAMP");
         }
-        let introduces = if is_past_columns {
+        let precedes_literal = if is_past_columns {
             token.is("STARTS") || (token.is("UNIX_TIMESTAMP") && is(1, "("))
         } else {
             depth == 1 && is_timestamp && token.is("DEFAULT")
         };
-        if introduces {
+        if precedes_literal {
             let is_wrapper = |token: &&Token<'_>| token.is("(") || token.is("TIMESTAMP");
             let value = code[index + 1..].iter().find(|token| !is_wrapper(token)).filter(|token| is_constant(token));
             found.extend(value.map(|token| token.start..token.end()));

@@ -1,5 +1,5 @@
-//! The node daemon's loop that acquires volumes for this node's pods and releases them. Without the API it changes nothing,
-//! so running pods continue and can restart.
+//! The node daemon's loop that acquires and releases volumes for this node's pods. While the API is unreachable it
+//! changes nothing, so running pods continue and can restart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -25,7 +25,7 @@ struct Volume {
     claim: String,
 }
 
-/// What this node's pods need of a volume.
+/// How this node's pods use a volume.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Demand {
     Unused,
@@ -51,7 +51,7 @@ fn decide(demand: Demand, is_open: bool, is_locked: bool) -> Action {
 
 #[derive(Default)]
 pub(crate) struct Attacher {
-    /// By pod UID and claim. A claim keeps its volume while a pod uses it. `None`: the volume has no gate.
+    /// Cache by pod UID and claim: a claim keeps its volume while a pod uses it. `None`: the volume has no gate.
     volumes: BTreeMap<(String, String), Option<Volume>>,
     /// The last round found nothing to do, so this node holds no lock.
     idle: bool,
@@ -59,7 +59,7 @@ pub(crate) struct Attacher {
 
 impl Attacher {
     pub fn reconcile(&mut self, node: &Node) -> Result<(), Error> {
-        // Volumes outlive the `storageClass` key.
+        // Volumes may remain after `storageClass` is removed from the cluster file.
         if node.storage.is_none() && shared_mount::mount_point().is_none() {
             return Ok(());
         }
@@ -115,7 +115,7 @@ impl Attacher {
     }
 }
 
-/// `None` while the claim is not bound.
+/// The claim's volume: `None` if the claim is unbound, `Some(None)` if the volume has no gate.
 fn look_up(api: &Api, claim: &str) -> Result<Option<Option<Volume>>, Note> {
     let path = format!("/api/v1/namespaces/{}", claim.replacen('/', "/persistentvolumeclaims/", 1));
     let object = api.get(&path)?.unwrap_or_default();
@@ -138,7 +138,8 @@ fn acquire(api: &Api, node: &str, id: &str, volume: Option<&Volume>, is_open: bo
     }
     if is_open {
         let kill = || stale::kill_containers("another node holds its volume", |mount| gate::is_mount_of(id, mount));
-        // Only an open gate makes the next round try again. The second pass catches a container that restarted meanwhile.
+        // Kill before closing, because only an open gate triggers a retry. The second kill catches restarted
+        // containers.
         kill()?;
         gate::close(id)?;
         kill()?;

@@ -1,7 +1,8 @@
-//! A node's symlink from a volume's private path to the shared storage. While it is closed, no container can mount the volume.
+//! A gate is a node's symlink from a volume's path to the shared storage. While it is closed, no container can mount
+//! the volume.
 //!
-//! It is not the last component of the path, because containerd would resolve that one in advance. Gates are in `/run`, so a
-//! node boots with all of them closed.
+//! The symlink is not the last path component, because containerd would resolve that in advance. Gates are in `/run`,
+//! so all are closed after a boot.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -15,17 +16,18 @@ use wire::kubernetes::VOLUMES;
 use crate::api::items;
 
 pub(crate) const GATES: &str = "/run/quorate-volumes";
-/// The annotation of a gated volume that says where the nodes mount the shared storage.
+/// The annotation of a gated volume that holds the mount point of the shared storage.
 pub(crate) const STORAGE: &str = "quorate.dev/storage-mount";
-/// A closed gate stays in place. containerd would create a missing path, and the pod would write to memory.
+/// The target of a closed gate. If the link were removed, containerd would create the path, and pods would write to
+/// RAM.
 const CLOSED: &str = "/dev/null";
 
-/// The rule by which Kubernetes forbids attaching a volume to several nodes.
+/// Whether Kubernetes forbids attaching the claim's volume to several nodes.
 pub(crate) fn is_exclusive(claim: &Value) -> bool {
     !items(&claim["spec"]["accessModes"]).any(|mode| mode == "ReadWriteMany" || mode == "ReadOnlyMany")
 }
 
-/// `id` names the gate and the lock. It is the UID of the first claim, with which the directory's name ends.
+/// `id` identifies the gate and the lock. It is the UID of the first claim, and the suffix of the directory name.
 pub(crate) fn volume_path(id: &str, directory: &str) -> PathBuf {
     [GATES, id, VOLUMES, directory].iter().collect()
 }
@@ -71,8 +73,12 @@ pub(super) fn is_mount_of(id: &str, mount: &Mount) -> bool {
 
 /// The mounts of all processes. The kernel is queried, because a pod that was force-deleted can still be running.
 pub(super) fn all_mounts() -> Result<Vec<Mount>, Error> {
-    let of_volume = |mount: &Mount| mount.root.to_string_lossy().contains(VOLUMES) || mount.source.contains(VOLUMES);
-    Ok(host_system::procfs::pids()?.flat_map(|pid| mounts::of_process(&pid.to_string())).filter(of_volume).collect())
+    let is_volume_mount =
+        |mount: &Mount| mount.root.to_string_lossy().contains(VOLUMES) || mount.source.contains(VOLUMES);
+    Ok(host_system::procfs::pids()?
+        .flat_map(|pid| mounts::of_process(&pid.to_string()))
+        .filter(is_volume_mount)
+        .collect())
 }
 
 #[cfg(test)]
@@ -84,7 +90,7 @@ mod tests {
     const ID: &str = "0b5f2c1e-7a44-4d0e-9c3a-5e6f7a8b9c0d";
 
     #[test]
-    fn only_a_path_through_a_well_formed_gate_has_one() {
+    fn only_a_volume_path_with_a_valid_gate_id_has_a_gate() {
         let volume = |path: PathBuf| json!({ "metadata": { "annotations": { STORAGE: "/shared" } }, "spec": { "hostPath": { "path": path } } });
         assert_eq!(of_volume(&volume(volume_path(ID, "a"))), Some((ID, "/shared")));
         assert_eq!(of_volume(&volume(volume_path("..", "a"))), None);

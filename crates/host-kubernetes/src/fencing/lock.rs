@@ -1,4 +1,4 @@
-//! The lock of a volume: a ConfigMap that names its holder. Kubelet credentials can write no other shared object.
+//! A volume's lock: a ConfigMap that records the holder. Kubelet credentials can write no other shared object.
 
 use net::kubernetes::Api;
 use serde_json::{Value, json};
@@ -36,7 +36,7 @@ impl Lock {
     }
 }
 
-/// Creates the namespace of the locks, and lets nodes use it. Root on a node can reach all volumes in any case.
+/// Creates the locks' namespace, and grants all nodes access. Root on a node can access all volumes anyway.
 pub(crate) fn prepare(api: &Api) -> Result<(), Note> {
     let (group, metadata) = ("rbac.authorization.k8s.io", json!({ "name": NAMESPACE }));
     let version = format!("{group}/v1");
@@ -72,7 +72,7 @@ pub(super) fn acquire(api: &Api, id: &str, node: &str, claim: &str) -> Result<bo
     match api.get(&path)? {
         None => api.request("POST", LOCKS, Some(("json", &map)), &[])?,
         Some(present) if present["metadata"]["labels"][HOLDER] != node => return Ok(false),
-        // A new version defeats an earlier release that timed out and may still arrive.
+        // Write a new version, so that a delayed release request from an earlier attempt fails its precondition.
         Some(present) => {
             map["metadata"]["resourceVersion"] = present["metadata"]["resourceVersion"].clone();
             api.request("PUT", &path, Some(("json", &map)), &[])?

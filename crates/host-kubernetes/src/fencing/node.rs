@@ -1,4 +1,4 @@
-//! Releases the pods and volumes of a node that the operator has confirmed to be powered off, until it returns.
+//! Fences a node that the operator has confirmed to be powered off: releases its pods and volumes until it returns.
 
 use std::time::Duration;
 
@@ -14,16 +14,16 @@ use crate::api::{self, controller, has_ended, is_evictable, is_ready, items, nam
 use crate::control_plane::ControlPlaneRecord;
 use crate::retry_until;
 
-/// From 1.26 on, it also makes Kubernetes detach the volumes of CSI drivers.
+/// From Kubernetes 1.26 on, this taint also detaches CSI volumes.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
-/// Distinguishes our taint from one that an administrator has set.
+/// The label that distinguishes Quorate's taint from one that an administrator has set.
 const FENCED: &str = "quorate.dev/fenced";
 /// Covers Kubernetes' default grace period, during which a lost node still counts as ready.
 const FENCE_TIMEOUT: Duration = Duration::from_secs(90);
 /// Several rounds of the node daemon.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Runs on a control plane node, and can be repeated. `removed`: the node has just left the cluster.
+/// Runs on a control plane node, and is idempotent. `removed`: the node has just been removed from the cluster.
 pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
     let registered = retry_until(FENCE_TIMEOUT, || {
@@ -38,7 +38,8 @@ pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
         return Err(Error::Noted(Note::new("kubernetes-fence-unknown").with("node", node)));
     }
     retry_until(FENCE_TIMEOUT, || {
-        // The kubelet retries a failed mount only every two minutes. A new pod starts at once.
+        // Delete waiting pods too: the kubelet retries a failed mount only every two minutes, but starts a new pod at
+        // once.
         let is_replaceable = |pod: &Value| controller(pod).is_some_and(|owner| owner["kind"] == "ReplicaSet");
         let mut pods = pending_pods(&api)?;
         pods.retain(|pod| is_replaceable(pod) && blocking_lock(pod, &locks).is_some());
@@ -54,9 +55,9 @@ pub(crate) fn await_release(api: &Api, node: &str) -> Result<(), Error> {
         let locks = lock::held_by(api, node)?;
         let pods = if locks.is_empty() { vec![] } else { api.list(&pods_on(node))? };
         let needed: Vec<_> = pods.iter().filter(|pod| !has_ended(pod)).flat_map(claims).collect();
-        let held =
+        let unreleased =
             |lock: &Lock| Note::new("kubernetes-volume-unreleased").with("node", node).with("claim", &lock.claim);
-        locks.iter().find(|lock| !needed.contains(&lock.claim)).map(held).map_or(Ok(()), Err)
+        locks.iter().find(|lock| !needed.contains(&lock.claim)).map(unreleased).map_or(Ok(()), Err)
     })
 }
 
@@ -64,14 +65,14 @@ fn force_delete(api: &Api, pod: &Value) -> Result<(), Note> {
     let [namespace, name] = name(pod);
     let options = json!({
         "apiVersion": "v1", "kind": "DeleteOptions", "gracePeriodSeconds": 0,
-        // A StatefulSet's next pod has the same name.
+        // Match the UID, because a StatefulSet's replacement pod has the same name.
         "preconditions": { "uid": pod["metadata"]["uid"] },
     });
     api.request("DELETE", &format!("/api/v1/namespaces/{namespace}/pods/{name}"), Some(("json", &options)), &[404, 409])
         .map(drop)
 }
 
-/// Applies only to the version that was read, whose readiness was checked.
+/// The patch that sets or lifts the fence. It applies only to the node version whose readiness was checked.
 fn patch(node: &Value, fenced: bool) -> Value {
     let others = items(&node["spec"]["taints"]).filter(|taint| taint["key"] != OUT_OF_SERVICE).cloned();
     let taint = fenced.then(|| json!({ "key": OUT_OF_SERVICE, "value": "nodeshutdown", "effect": "NoExecute" }));
@@ -81,7 +82,7 @@ fn patch(node: &Value, fenced: bool) -> Value {
     })
 }
 
-/// One round of the node daemon: lifts the fence of nodes that are ready again. A kubelet may not change its own taints.
+/// One round of the node daemon on a control plane node, because a kubelet may not change its own taints.
 pub(crate) fn readmit_returned() -> Result<(), Note> {
     if ControlPlaneRecord::load().is_none() {
         return Ok(());
@@ -101,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fencing_is_repeatable_and_keeps_other_taints() {
+    fn fencing_is_idempotent_and_keeps_other_taints() {
         let node = json!({ "spec": { "taints": [{ "key": "gpu" }] } });
         let fenced = patch(&patch(&node, true), true);
         assert_eq!(

@@ -18,7 +18,7 @@ pub(crate) fn stop_writers() -> Result<(), Error> {
     let writers = || stale::containers_with(|mount| gates.iter().any(|id| gate::is_mount_of(id, mount)));
     let stop = |signal: &str| -> Result<(), Error> {
         for id in writers()? {
-            // It may have exited meanwhile. The check below decides.
+            // The container may have exited meanwhile. The check below detects a real failure.
             let _ = ctr::tasks(&["kill", "--signal", signal, &id]);
         }
         retry_until(POD_GRACE, || {

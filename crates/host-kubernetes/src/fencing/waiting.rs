@@ -1,4 +1,4 @@
-//! The `status` check for pods that cannot start until another node has stopped its instance.
+//! The `status` check for pods that wait for another node to release a volume or stop a StatefulSet pod.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,7 @@ use crate::eviction::{self, Untainted};
 /// Longer than a normal move of a volume between healthy nodes.
 const MAX_NORMAL_WAIT: Duration = Duration::seconds(60);
 
-/// Not ok if no API server responds. Has a note if pods are waiting, or are not being evicted from a lost node.
+/// Fails if no API server responds. Has a note if pods are waiting, or are not being evicted from a lost node.
 pub(crate) fn probe() -> ProbeResult {
     let found = api::admin(BALANCER, PROBE_TIMEOUT).and_then(|api| {
         let nodes = api.list("/api/v1/nodes?resourceVersion=0")?;

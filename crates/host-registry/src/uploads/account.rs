@@ -1,5 +1,5 @@
-//! Authenticates uploads. Pulls need no account, but Docker sends credentials only if all clients are asked for a
-//! token. So there are two tokens: an anonymous one, which nginx issues, and this one.
+//! Authenticates uploads. Pulls need no account, but Docker sends credentials only if the registry challenges all
+//! clients for a token. So there are two tokens: an anonymous one, which nginx issues, and the uploader's.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -27,14 +27,14 @@ impl Account {
 
     /// Checks an `Authorization` header.
     pub(super) fn admits(&self, header: &str) -> bool {
-        let shown = match header.split_once(' ') {
+        let presented = match header.split_once(' ') {
             Some((scheme, token)) if scheme.eq_ignore_ascii_case("bearer") => Some(token.to_owned()),
             Some((scheme, login)) if scheme.eq_ignore_ascii_case("basic") => {
                 STANDARD.decode(login).ok().map(|login| hash::digest_bytes(&login).hex().to_owned())
             }
             _ => None,
         };
-        shown.is_some_and(|shown| self.has_token(&shown))
+        presented.is_some_and(|presented| self.has_token(&presented))
     }
 
     /// Checks an OAuth form, as Helm and containerd send it. A generated password needs no form escaping.
@@ -43,7 +43,7 @@ impl Account {
         password.is_some_and(|password| self.has_token(Self::new(password).token()))
     }
 
-    /// Compares digests, so that the timing reveals nothing.
+    /// Compares digests, to prevent timing attacks.
     fn has_token(&self, token: &str) -> bool {
         hash::digest_bytes(token.as_bytes()) == hash::digest_bytes(self.token().as_bytes())
     }

@@ -18,7 +18,7 @@ use crate::{Depot, publish};
 /// How long an unreferenced blob is kept: its manifest may still arrive, or a pull may be in progress.
 const HOLD_TIME: Duration = Duration::from_secs(3600);
 const DIGITS: usize = 64;
-/// In the depot: [`Revision::uploads`]. It is written after the list, so it never counts an upload that the list lacks.
+/// The file with [`Revision::uploads`]. It is written after the list, so it never counts an upload that the list lacks.
 const COUNT: &str = "uploads-count";
 
 /// `None` if the list is damaged.
@@ -74,10 +74,10 @@ impl Depot {
         Revision { generation: self.current().map_or(0, |current| current.number), uploads: self.uploads_count() }
     }
 
-    /// Raises the count to one that the other host reported before its list was merged.
-    pub(crate) fn adopt_uploads_count(&self, theirs: u64) -> Result<(), Error> {
+    /// Raises the count to the one that the peer reported before its list was merged.
+    pub(crate) fn adopt_uploads_count(&self, peer_count: u64) -> Result<(), Error> {
         let _lock = self.lock()?;
-        if theirs > self.uploads_count() { publish(self.root.join(COUNT), &theirs) } else { Ok(()) }
+        if peer_count > self.uploads_count() { publish(self.root.join(COUNT), &peer_count) } else { Ok(()) }
     }
 
     pub(crate) fn damaged_uploads(&self) -> Vec<String> {
@@ -85,7 +85,7 @@ impl Depot {
         uploads.needing(&self.missing_blobs(&uploads.sizes).into_keys().collect())
     }
 
-    /// The blobs that uploads need or hold.
+    /// The blobs that uploads reference, and the temporarily held ones.
     pub(crate) fn upload_blobs(&self) -> Option<BTreeSet<Digest>> {
         let held = entries(&self.holds()).filter_map(|path| digest_in_name(&path));
         Some(self.uploads()?.catalogue().sizes.into_keys().chain(held).collect())
@@ -125,31 +125,31 @@ impl Depot {
             [] => self.merge(&lock, Some(own), changes)?,
             ref missing => return Err(incomplete_error(missing)),
         }
-        // Also if the daemon has merged them already: an earlier snapshot must have a lower count.
+        // Increment even if the daemon has already merged the changes: an earlier snapshot must have a lower count.
         publish(self.root.join(COUNT), &self.uploads_count().saturating_add(1))
     }
 
     /// Merges the peer's whole list, which also replaces a damaged local one.
-    pub(crate) fn restore_uploads(&self, theirs: &Uploads) -> Result<(), Error> {
+    pub(crate) fn restore_uploads(&self, peer_list: &Uploads) -> Result<(), Error> {
         let lock = self.lock()?;
-        self.merge(&lock, self.uploads(), theirs)
+        self.merge(&lock, self.uploads(), peer_list)
     }
 
     fn merge(&self, lock: &File, own: Option<Uploads>, other: &Uploads) -> Result<(), Error> {
-        let (is_whole, mut uploads) = (own.is_some(), own.unwrap_or_default());
+        let (is_intact, mut uploads) = (own.is_some(), own.unwrap_or_default());
         let (changes, path) = (uploads.newer_in(other), self.root.join(UPLOADS));
-        if !is_whole || !changes.0.is_empty() {
-            let former =
+        if !is_intact || !changes.0.is_empty() {
+            let replaced =
                 changes.0.iter().filter_map(|(name, upload)| uploads.0.insert(name.clone(), upload.clone())?.is);
-            let former: Vec<_> = former.flat_map(|is| is.sizes.into_keys()).collect();
-            self.hold(&former)?;
+            let replaced: Vec<_> = replaced.flat_map(|uploaded| uploaded.sizes.into_keys()).collect();
+            self.hold(&replaced)?;
             // Sync the blobs' directory entries before the list refers to them.
             rustix::fs::syncfs(lock).map_err(|errno| Error::file("cannot write", &path)(errno.into()))?;
             let list = serde_json::to_vec(&uploads.without_old_tombstones()).unwrap_or_default();
             replace(&path, &[hash::digest_bytes(&list).hex().as_bytes(), b"\n", &list].concat(), 0o644)?;
         }
-        // Also relink known uploads: an earlier attempt may have stopped before their links.
-        let named = other.0.keys().filter_map(|name| Some((name.clone(), uploads.0.get(name)?.clone())));
-        self.current().map_or(Ok(()), |current| self.link_uploads(&current, &uploads, &Uploads(named.collect())))
+        // Also relink known uploads: an earlier attempt may have stopped before it linked them.
+        let to_link = other.0.keys().filter_map(|name| Some((name.clone(), uploads.0.get(name)?.clone())));
+        self.current().map_or(Ok(()), |current| self.link_uploads(&current, &uploads, &Uploads(to_link.collect())))
     }
 }

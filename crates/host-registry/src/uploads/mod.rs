@@ -1,5 +1,5 @@
 //! Accepts uploads by the OCI distribution protocol. The registry is read-only, because it would not replicate writes.
-//! nginx routes them to the daemon, which acknowledges an image when both hosts have all of it.
+//! nginx routes writes to the daemon, which acknowledges an image when both hosts have all its blobs.
 
 mod account;
 pub(super) mod list;
@@ -24,56 +24,58 @@ use self::protocol::Registry;
 use self::refusal::Refusal;
 use super::{Depot, connect, repair, settings, status};
 
-/// For the other host to copy an image.
+/// Timeout for the peer to copy an image.
 const COPY_TIMEOUT: Duration = Duration::from_secs(3600);
 /// How long the peer may seem unavailable during the copy, which keeps it busy.
 const MAX_UNAVAILABLE_S: u32 = 10;
 
-/// The other host.
+/// The other bootstrap host.
 trait Peer {
     /// Fails while the peer is known to be unavailable.
     fn require_available(&self) -> Result<(), Refusal>;
     /// Replicates these uploads and their blobs to the peer.
     fn offer(&self, changes: &Uploads, account: &Account) -> Result<(), Refusal>;
-    /// Fetches the blobs that the depot lacks from the peer.
-    fn fetch_blobs(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error>;
+    /// Fetches the blobs that `store` lacks from the peer.
+    fn fetch_blobs(&self, store: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error>;
 }
 
 impl Peer for Settings {
     fn require_available(&self) -> Result<(), Refusal> {
-        let away = self.peer.as_ref().filter(|_| !status().is_some_and(|status| status.peer_serves));
-        away.map_or(Ok(()), |peer| Err(Refusal::peer_unavailable(&peer.host)))
+        let unavailable = self.peer.as_ref().filter(|_| !status().is_some_and(|status| status.peer_serves));
+        unavailable.map_or(Ok(()), |peer| Err(Refusal::peer_unavailable(&peer.host)))
     }
 
     fn offer(&self, changes: &Uploads, account: &Account) -> Result<(), Refusal> {
         let Some(peer) = &self.peer else { return Ok(()) };
-        let (client, (sender, answer)) = (connect(&self.service, peer.address, COPY_TIMEOUT), mpsc::channel());
+        let (client, (sender, receiver)) = (connect(&self.service, peer.address, COPY_TIMEOUT), mpsc::channel());
         let (changes, token) = (changes.clone(), account.token().to_owned());
-        // A host that is frozen or cut off closes no connection.
+        // Use a thread, because a frozen or partitioned peer would not close the connection.
         std::thread::spawn(move || sender.send(client.offer(&changes, &token)));
-        let mut away = 0;
-        while away < MAX_UNAVAILABLE_S {
-            match answer.recv_timeout(Duration::from_secs(1)) {
+        let mut unavailable_s = 0;
+        while unavailable_s < MAX_UNAVAILABLE_S {
+            match receiver.recv_timeout(Duration::from_secs(1)) {
                 Ok(Ok((204, _))) => return Ok(()),
                 Ok(Ok((status, body))) => return Err(Refusal::from_peer(&peer.host, status, &body)),
                 Ok(Err(_)) | Err(RecvTimeoutError::Disconnected) => break,
-                Err(RecvTimeoutError::Timeout) => away = if self.require_available().is_ok() { 0 } else { away + 1 },
+                Err(RecvTimeoutError::Timeout) => {
+                    unavailable_s = if self.require_available().is_ok() { 0 } else { unavailable_s + 1 }
+                }
             }
         }
         Err(Refusal::peer_unavailable(&peer.host))
     }
 
-    fn fetch_blobs(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
-        repair::fetch(to, self, blobs)
+    fn fetch_blobs(&self, store: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+        repair::fetch(store, self, blobs)
     }
 }
 
-/// Answers a request that nginx has passed on. Blocks until it is done.
+/// Handles a request that nginx has proxied. Blocks until it is done.
 pub fn answer(request: Request<&mut dyn Read>) -> Response<Vec<u8>> {
     let password = std::fs::read_to_string(UPLOAD_PASSWORD).ok().filter(|password| !password.is_empty());
     let (Ok(settings), Some(password)) = (settings(), password) else {
         return Refusal::unsupported("uploads are disabled on this registry: see `bootstrap.uploads`").into();
     };
-    let (depot, account) = (Depot::at(DIRECTORY), Account::new(&password));
-    Registry { depot: &depot, account: &account, peer: &settings, now_ms: now_ms() }.answer(request)
+    let (store, account) = (Depot::at(DIRECTORY), Account::new(&password));
+    Registry { depot: &store, account: &account, peer: &settings, now_ms: now_ms() }.answer(request)
 }

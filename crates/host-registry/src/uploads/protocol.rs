@@ -19,9 +19,9 @@ use super::sessions::Session;
 use super::{Account, Peer, list};
 use crate::Depot;
 
-/// The limit of tags and digests. Each upload rewrites the whole list.
+/// The maximum number of tags and digests. Each upload rewrites the whole list.
 pub(super) const MAX_NAMES: usize = 10_000;
-/// Where nginx sends clients for a token.
+/// The token endpoint to which nginx refers clients.
 const TOKEN_PATH: &str = "/quorate/token";
 const NO_IMAGE: &str =
     "the manifest is neither an image nor an index of 1 to 64 images; BuildKit's cache needs `image-manifest=true`";
@@ -81,8 +81,8 @@ fn read_limited(body: &mut dyn Read, max_bytes: u64) -> Result<Vec<u8>, Refusal>
 /// Splits a path into repository, resource kind and reference.
 fn route(path: &str) -> Option<(&str, &'static str, &str)> {
     let (before, last) = path.strip_prefix("/v2/")?.rsplit_once('/')?;
-    let of = |kind| Some((before.strip_suffix(kind)?.strip_suffix('/')?, kind, last));
-    ["blobs/uploads", "blobs", "manifests"].into_iter().find_map(of)
+    let match_kind = |kind| Some((before.strip_suffix(kind)?.strip_suffix('/')?, kind, last));
+    ["blobs/uploads", "blobs", "manifests"].into_iter().find_map(match_kind)
 }
 
 impl Registry<'_> {
@@ -93,15 +93,16 @@ impl Registry<'_> {
 
     fn serve(&self, head: &Parts, body: &mut dyn Read) -> Answer {
         let (method, path) = (head.method.as_str(), head.uri.path());
-        let admitted = match (method, path) {
+        let is_authenticated = match (method, path) {
             ("POST", TOKEN_PATH) => {
                 self.account.admits_form(&String::from_utf8_lossy(&read_limited(body, MAX_FORM_BYTES)?))
             }
-            _ => header(head, "authorization").is_some_and(|shown| self.account.admits(shown)),
+            _ => header(head, "authorization").is_some_and(|credentials| self.account.admits(credentials)),
         };
-        if !admitted {
-            let how = format!("log in as `{UPLOADER}`; `quorate secret show bootstrap/{UPLOADER}` prints the password");
-            return Err(Refusal::new(401, "UNAUTHORIZED", how));
+        if !is_authenticated {
+            let hint =
+                format!("log in as `{UPLOADER}`; `quorate secret show bootstrap/{UPLOADER}` prints the password");
+            return Err(Refusal::new(401, "UNAUTHORIZED", hint));
         }
         let token = self.account.token();
         match (method, path, route(path)) {
@@ -110,20 +111,21 @@ impl Registry<'_> {
             (.., Some((repository, ..))) if !is_repository(repository) => {
                 Err(Refusal::new(400, "NAME_INVALID", "a name may contain only lower-case letters, digits and `._-/`"))
             }
-            ("HEAD", _, Some((_, "blobs", which))) => self.has(&parse_digest(which)?),
+            ("HEAD", _, Some((_, "blobs", reference))) => self.has(&parse_digest(reference)?),
             ("POST", _, Some((repository, "blobs/uploads", ""))) => self.begin(repository, head, body),
             (_, _, Some((repository, "blobs/uploads", id))) => {
                 continue_upload(repository, self.depot.session(id)?, head, body)
             }
-            ("PUT", _, Some((repository, "manifests", which))) => {
-                self.put(repository, which, &read_limited(body, MAX_MANIFEST_BYTES)?)
+            ("PUT", _, Some((repository, "manifests", reference))) => {
+                self.put(repository, reference, &read_limited(body, MAX_MANIFEST_BYTES)?)
             }
-            ("DELETE", _, Some((repository, "manifests", which))) => self.delete(repository, which),
+            ("DELETE", _, Some((repository, "manifests", reference))) => self.delete(repository, reference),
             _ => Err(Refusal::unsupported("blobs are removed automatically when their manifests are deleted")),
         }
     }
 
-    /// Ignores the repository, because an uploader may pull everything. Holds the blob, which the client now relies on.
+    /// Ignores the repository, because an uploader may pull everything. Holds the blob, because the client will skip
+    /// it.
     fn has(&self, digest: &Digest) -> Answer {
         let size = || fs::metadata(self.depot.blob(digest)).map(|file| file.len());
         let unknown = |_| Refusal::new(404, "BLOB_UNKNOWN", digest);
@@ -133,7 +135,7 @@ impl Registry<'_> {
         respond(200, &[("content-length", size.to_string()), ("docker-content-digest", digest.to_string())])
     }
 
-    /// Rejects an upload early, before gigabytes are sent in vain.
+    /// Rejects an upload before the client sends its data.
     fn require_writable(&self) -> Result<(), Refusal> {
         if self.depot.current().is_none() {
             return Err(Refusal::denied("no bundle has been pushed yet: run `quorate bootstrap push`"));
@@ -156,10 +158,10 @@ impl Registry<'_> {
     }
 
     /// The full name of a manifest, and its tag if it is referenced by one.
-    fn name<'n>(repository: &str, which: &'n str) -> Result<(String, Option<&'n str>), Refusal> {
-        match is_tag(which) {
-            true => Ok((format!("{repository}:{which}"), Some(which))),
-            false => Ok((format!("{repository}@{}", parse_digest(which)?), None)),
+    fn name<'n>(repository: &str, reference: &'n str) -> Result<(String, Option<&'n str>), Refusal> {
+        match is_tag(reference) {
+            true => Ok((format!("{repository}:{reference}"), Some(reference))),
+            false => Ok((format!("{repository}@{}", parse_digest(reference)?), None)),
         }
     }
 
@@ -175,46 +177,47 @@ impl Registry<'_> {
             .ok_or_else(|| Refusal::denied("the list of uploads is damaged: run `quorate bootstrap status`"))
     }
 
-    fn put(&self, repository: &str, which: &str, bytes: &[u8]) -> Answer {
+    fn put(&self, repository: &str, reference: &str, bytes: &[u8]) -> Answer {
         self.require_writable()?;
-        let ((name, tag), top) = (Self::name(repository, which)?, hash::digest_bytes(bytes));
-        if tag.is_none() && parse_digest(which)? != top {
+        let ((name, tag), digest) = (Self::name(repository, reference)?, hash::digest_bytes(bytes));
+        if tag.is_none() && parse_digest(reference)? != digest {
             return Err(Refusal::new(
                 400,
                 "DIGEST_INVALID",
-                format!("digest mismatch: the manifest's digest is {top}"),
+                format!("digest mismatch: the manifest's digest is {digest}"),
             ));
         }
-        if self.bundled(&name)?.is_some_and(|signed| signed != top) {
+        if self.bundled(&name)?.is_some_and(|signed| signed != digest) {
             return Err(Refusal::denied(format!("{name} comes from the signed bundle: use another tag")));
         }
-        let (is, listed) = (self.complete_image(&top, bytes)?, self.upload_list()?);
-        let changes = listed.with(repository, tag, &is, self.now_ms);
+        let (uploaded, listed) = (self.complete_image(&digest, bytes)?, self.upload_list()?);
+        let changes = listed.with(repository, tag, &uploaded, self.now_ms);
         let names = listed.live().filter(|(name, _)| !changes.0.contains_key(*name)).count() + changes.0.len();
-        // The other host must be able to read the whole list, also after one more.
+        // The peer must be able to read the whole list, even after one more upload.
         if names > MAX_NAMES || self.depot.uploads_size() > MAX_INDEX_BYTES / 2 {
             return Err(Refusal::denied(format!("the list of uploads is full, with {} names: delete some", names - 1)));
         }
-        self.depot.hold(is.sizes.keys())?;
-        self.depot.receive(&top, bytes.len() as u64, 0, &mut &*bytes)?;
+        self.depot.hold(uploaded.sizes.keys())?;
+        self.depot.receive(&digest, bytes.len() as u64, 0, &mut &*bytes)?;
         self.publish(&changes)?;
-        created_response(repository, "manifests", &top)
+        created_response(repository, "manifests", &digest)
     }
 
     /// The image of a manifest. Fails if a blob that it references is missing.
-    fn complete_image(&self, top: &Digest, bytes: &[u8]) -> Result<Uploaded, Refusal> {
+    fn complete_image(&self, manifest_digest: &Digest, bytes: &[u8]) -> Result<Uploaded, Refusal> {
         const ABSENT: &str = "absent";
         let mut sizes = BTreeMap::new();
         let mut read = |manifest: &Descriptor| {
             sizes.insert(manifest.digest.clone(), manifest.size);
-            if manifest.digest == *top {
+            if manifest.digest == *manifest_digest {
                 return Ok(bytes.to_vec());
             }
             let file = fs::File::open(self.depot.blob(&manifest.digest)).ok();
             let bytes = file.and_then(|mut file| read_limited(&mut file, MAX_MANIFEST_BYTES).ok());
             bytes.ok_or_else(|| Note::new(ABSENT).with("digest", &manifest.digest))
         };
-        let walked = oci::walk_for(&Descriptor::new("", (top.clone(), bytes.len() as u64)), None, &mut read);
+        let walked =
+            oci::walk_for(&Descriptor::new("", (manifest_digest.clone(), bytes.len() as u64)), None, &mut read);
         let (image, blobs) = walked.map_err(|note| {
             let details = note.args.values().cloned().collect::<Vec<_>>().join(" ");
             match note.code.as_str() {
@@ -226,7 +229,7 @@ impl Registry<'_> {
             }
         })?;
         sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
-        match self.depot.missing_blobs(&sizes).into_keys().find(|digest| digest != top) {
+        match self.depot.missing_blobs(&sizes).into_keys().find(|digest| digest != manifest_digest) {
             Some(digest) => Err(Refusal::new(
                 400,
                 "MANIFEST_BLOB_UNKNOWN",
@@ -236,9 +239,9 @@ impl Registry<'_> {
         }
     }
 
-    fn delete(&self, repository: &str, which: &str) -> Answer {
+    fn delete(&self, repository: &str, reference: &str) -> Answer {
         self.require_writable()?;
-        let (name, _) = Self::name(repository, which)?;
+        let (name, _) = Self::name(repository, reference)?;
         let changes = self.upload_list()?.without(&name, self.now_ms);
         if changes.0.is_empty() {
             return Err(Refusal::new(
@@ -250,7 +253,7 @@ impl Registry<'_> {
         self.publish(&changes).and_then(|()| respond(202, &[]))
     }
 
-    /// The peer goes first: what it rejects is served nowhere, and what it accepts reaches this host anyway.
+    /// Publishes on the peer first: a rejected change is served nowhere, and an accepted one syncs back to this host.
     fn publish(&self, changes: &Uploads) -> Result<(), Refusal> {
         self.peer.offer(changes, self.account)?;
         Ok(self.depot.accept_uploads(changes)?)

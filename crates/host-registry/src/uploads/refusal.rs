@@ -34,11 +34,11 @@ impl Refusal {
         ))
     }
 
-    pub(super) fn from_peer(peer: &str, status: u16, answer: &str) -> Self {
-        let said = serde_json::from_str::<Value>(answer).unwrap_or_default();
-        match said["errors"][0]["message"].as_str() {
-            Some(said) => {
-                Self::denied(format!("the other bootstrap host, {peer}, rejected the upload ({status}): {said}"))
+    pub(super) fn from_peer(peer: &str, status: u16, body: &str) -> Self {
+        let response = serde_json::from_str::<Value>(body).unwrap_or_default();
+        match response["errors"][0]["message"].as_str() {
+            Some(message) => {
+                Self::denied(format!("the other bootstrap host, {peer}, rejected the upload ({status}): {message}"))
             }
             None => Self::peer_unavailable(peer),
         }
@@ -47,15 +47,15 @@ impl Refusal {
 
 impl From<Error> for Refusal {
     fn from(error: Error) -> Self {
-        let said = |note: &Note, name: &str| note.args.get(name).cloned().unwrap_or_default();
+        let argument = |note: &Note, name: &str| note.args.get(name).cloned().unwrap_or_default();
         match &error {
             Error::Noted(note) if note.code == code::BOOTSTRAP_BLOB_DIFFERS => Self::new(
                 400,
                 "DIGEST_INVALID",
-                format!("the uploaded content does not match digest {}", said(note, "digest")),
+                format!("the uploaded content does not match digest {}", argument(note, "digest")),
             ),
             Error::Noted(note) if note.code == code::BOOTSTRAP_NO_ROOM => {
-                let [directory, free, needed] = ["directory", "free", "needed"].map(|name| said(note, name));
+                let [directory, free, needed] = ["directory", "free", "needed"].map(|name| argument(note, name));
                 Self::denied(format!(
                     "{directory} has {free} MiB free, and needs {needed}: delete images or free disk space"
                 ))

@@ -28,7 +28,7 @@ impl Depot {
         self.root.join("sessions")
     }
 
-    /// Uploads leave a tenth of the disk free: the system or etcd may share it, and build pipelines run unattended.
+    /// Uploads leave a tenth of the disk free, because they run unattended and the system or etcd may share the disk.
     pub(super) fn require_upload_space(&self, bytes: u64) -> Result<(), Error> {
         let needed = host_system::disk::usage_of_mount(&self.root)
             .map_or(0, |disk| disk.size / 10)
@@ -73,20 +73,20 @@ impl Session<'_> {
         self.file.metadata().map_or(0, |file| file.len())
     }
 
-    /// Cancels an upload that does not fit, so that it takes no disk space.
-    pub(super) fn append(&mut self, from: &mut dyn Read) -> Result<(), Refusal> {
-        let mut piece = Vec::new();
+    /// Appends to the blob. Cancels an upload that does not fit, to free its disk space.
+    pub(super) fn append(&mut self, reader: &mut dyn Read) -> Result<(), Refusal> {
+        let mut chunk = Vec::new();
         loop {
-            piece.clear();
-            let read = from.take(CHUNK_BYTES).read_to_end(&mut piece);
+            chunk.clear();
+            let read = reader.take(CHUNK_BYTES).read_to_end(&mut chunk);
             let written = self
                 .depot
-                .require_upload_space(piece.len() as u64)
-                .and_then(|()| self.file.write_all(&piece).map_err(Error::file("cannot write", self.path())));
+                .require_upload_space(chunk.len() as u64)
+                .and_then(|()| self.file.write_all(&chunk).map_err(Error::file("cannot write", self.path())));
             if let Err(error) = written {
                 self.cancel();
                 // Drain the body, or a client that is still sending would see a broken connection instead of the error.
-                let _ = self.file.set_len(0).and_then(|()| io::copy(from, &mut io::sink()));
+                let _ = self.file.set_len(0).and_then(|()| io::copy(reader, &mut io::sink()));
                 return Err(error.into());
             }
             if read.map_err(|error| Refusal::new(400, "BLOB_UPLOAD_INVALID", error))? == 0 {

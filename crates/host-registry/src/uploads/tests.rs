@@ -1,4 +1,4 @@
-//! Tests uploads with two depots in temporary directories, and a client that writes to the first.
+//! Tests uploads with two blob stores in temporary directories, and a client that writes to the first.
 
 use std::cell::Cell;
 use std::fs;
@@ -16,7 +16,7 @@ use crate::tests::{activate, next, push, put};
 struct Pair {
     _directories: [tempfile::TempDir; 2],
     depots: [Depot; 2],
-    /// The second host fails while it is offered an image.
+    /// Makes replication to the second host fail.
     breaks: Cell<bool>,
 }
 
@@ -26,13 +26,13 @@ impl Peer for Pair {
     }
 
     fn offer(&self, changes: &Uploads, _account: &Account) -> Result<(), Refusal> {
-        let taken =
+        let accepted =
             !self.breaks.get() && self.at(1, "POST", OFFER, &[], &serde_json::to_vec(changes).unwrap()).status() == 204;
-        if taken { Ok(()) } else { Err(Refusal::peer_unavailable("second")) }
+        if accepted { Ok(()) } else { Err(Refusal::peer_unavailable("second")) }
     }
 
-    fn fetch_blobs(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
-        blobs.keys().for_each(|digest| put(to, &fs::read(self.depots[0].blob(digest)).unwrap()));
+    fn fetch_blobs(&self, store: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+        blobs.keys().for_each(|digest| put(store, &fs::read(self.depots[0].blob(digest)).unwrap()));
         Ok(())
     }
 }
@@ -42,18 +42,18 @@ fn manifest(layer: &[u8]) -> Vec<u8> {
     json!({ "schemaVersion": 2, "config": blob(b"{}"), "layers": [blob(layer)] }).to_string().into()
 }
 
-fn header(answer: &Response<Vec<u8>>, name: &str) -> String {
-    answer.headers()[name].to_str().unwrap().to_owned()
+fn header(response: &Response<Vec<u8>>, name: &str) -> String {
+    response.headers()[name].to_str().unwrap().to_owned()
 }
 
 impl Pair {
     fn new() -> Self {
         let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
-        let depots = directories.each_ref().map(|directory| Depot::at(directory.path()));
-        for depot in &depots {
-            push(depot, "first");
+        let blob_stores = directories.each_ref().map(|directory| Depot::at(directory.path()));
+        for store in &blob_stores {
+            push(store, "first");
         }
-        Self { _directories: directories, depots, breaks: Cell::new(false) }
+        Self { _directories: directories, depots: blob_stores, breaks: Cell::new(false) }
     }
 
     fn send(&self, host: usize, request: ureq::http::request::Builder, body: &mut dyn Read) -> Response<Vec<u8>> {
@@ -75,20 +75,20 @@ impl Pair {
         self.at(0, method, path, &[], body).status().as_u16()
     }
 
-    fn upload(&self, which: &str, layer: &[u8]) -> u16 {
+    fn upload(&self, reference: &str, layer: &[u8]) -> u16 {
         for blob in [b"{}", layer] {
             assert_eq!(
                 self.status("POST", &format!("/v2/a/b/blobs/uploads/?digest={}", hash::digest_bytes(blob)), blob),
                 201
             );
         }
-        self.status("PUT", &format!("/v2/a/b/manifests/{which}"), &manifest(layer))
+        self.status("PUT", &format!("/v2/a/b/manifests/{reference}"), &manifest(layer))
     }
 
     /// The content of this link in each host's registry.
     fn linked(&self, path: &str) -> [Option<String>; 2] {
         let path = format!("current/registry/docker/registry/v2/repositories/a/b/_manifests/{path}/link");
-        self.depots.each_ref().map(|depot| fs::read_to_string(depot.root.join(&path)).ok())
+        self.depots.each_ref().map(|store| fs::read_to_string(store.root.join(&path)).ok())
     }
 
     #[track_caller]
@@ -98,15 +98,14 @@ impl Pair {
     }
 
     fn have(&self, blob: &[u8]) -> [bool; 2] {
-        self.depots.each_ref().map(|depot| depot.blob(&hash::digest_bytes(blob)).exists())
+        self.depots.each_ref().map(|store| store.blob(&hash::digest_bytes(blob)).exists())
     }
 
     fn a_day_later(&self) {
-        self.depots.iter().for_each(|depot| depot.remove_expired(SystemTime::now() + Duration::from_secs(86_400)));
+        self.depots.iter().for_each(|store| store.remove_expired(SystemTime::now() + Duration::from_secs(86_400)));
     }
 }
 
-/// A connection that breaks.
 struct Broken;
 
 impl Read for Broken {
@@ -118,56 +117,56 @@ impl Read for Broken {
 #[test]
 fn a_chunked_upload_resumes_after_a_broken_connection() {
     let pair = Pair::new();
-    let place = header(&pair.at(0, "POST", "/v2/a/blobs/uploads/", &[], b""), "location");
-    assert_eq!(header(&pair.at(0, "PATCH", &place, &[("content-range", "0-2")], b"one"), "range"), "0-2");
-    assert_eq!(pair.send(0, Pair::request("PATCH", &place), &mut b"tw".chain(Broken)).status(), 400);
-    assert_eq!(header(&pair.at(0, "GET", &place, &[], b""), "range"), "0-4");
-    let twice = pair.at(0, "PATCH", &place, &[("content-range", "3-5")], b"two");
+    let location = header(&pair.at(0, "POST", "/v2/a/blobs/uploads/", &[], b""), "location");
+    assert_eq!(header(&pair.at(0, "PATCH", &location, &[("content-range", "0-2")], b"one"), "range"), "0-2");
+    assert_eq!(pair.send(0, Pair::request("PATCH", &location), &mut b"tw".chain(Broken)).status(), 400);
+    assert_eq!(header(&pair.at(0, "GET", &location, &[], b""), "range"), "0-4");
+    let twice = pair.at(0, "PATCH", &location, &[("content-range", "3-5")], b"two");
     assert_eq!((twice.status().as_u16(), header(&twice, "range").as_str()), (416, "0-4"));
     let digest = hash::digest_bytes(b"onetwo");
     assert_eq!(pair.status("HEAD", &format!("/v2/a/blobs/{digest}"), b""), 404);
-    assert_eq!(pair.status("PUT", &format!("{place}?x=1&digest=sha256%3A{}", digest.hex()), b"o"), 201);
+    assert_eq!(pair.status("PUT", &format!("{location}?x=1&digest=sha256%3A{}", digest.hex()), b"o"), 201);
     assert_eq!(header(&pair.at(0, "HEAD", &format!("/v2/a/blobs/{digest}"), &[], b""), "content-length"), "6");
-    assert_eq!(pair.status("PATCH", &place, b"more"), 404);
+    assert_eq!(pair.status("PATCH", &location, b"more"), 404);
     assert_eq!(pair.status("POST", &format!("/v2/b/blobs/uploads/?mount={digest}&from=a"), b""), 201);
     assert_eq!(pair.status("POST", &format!("/v2/a/blobs/uploads/?digest={digest}"), b"other"), 400);
     assert_eq!(fs::read(pair.depots[0].blob(&digest)).unwrap(), b"onetwo");
 }
 
 #[test]
-fn an_image_is_on_both_hosts_or_on_neither_and_outlives_generations() {
+fn uploads_are_atomic_across_hosts_and_survive_new_generations() {
     let pair = Pair::new();
     pair.breaks.set(true);
     assert_eq!(pair.upload("1", b"one"), 403);
     pair.assert_tag("1", None);
     pair.breaks.set(false);
-    let staged = pair.depots.each_ref().map(|depot| {
-        let generation = next(depot, "files/a", "first");
-        depot.stage(&generation).map(|()| generation).unwrap()
+    let staged = pair.depots.each_ref().map(|store| {
+        let generation = next(store, "files/a", "first");
+        store.stage(&generation).map(|()| generation).unwrap()
     });
     assert_eq!(pair.upload("1", b"one"), 201);
     pair.assert_tag("1", Some(b"one"));
     pair.a_day_later();
-    for (depot, generation) in pair.depots.iter().zip(&staged) {
-        activate(depot, generation).unwrap();
+    for (store, generation) in pair.depots.iter().zip(&staged) {
+        activate(store, generation).unwrap();
     }
     pair.assert_tag("1", Some(b"one"));
-    for (depot, text) in pair.depots.iter().flat_map(|depot| [(depot, "second"), (depot, "third")]) {
-        push(depot, text);
+    for (store, text) in pair.depots.iter().flat_map(|store| [(store, "second"), (store, "third")]) {
+        push(store, text);
     }
     pair.assert_tag("1", Some(b"one"));
     assert_eq!((pair.have(b"one"), pair.depots[0].uploads_digest()), ([true; 2], pair.depots[1].uploads_digest()));
 }
 
 #[test]
-fn only_deleted_and_unreferenced_uploads_are_collected() {
+fn only_deleted_and_unreferenced_uploads_are_garbage_collected() {
     let pair = Pair::new();
     assert_eq!([pair.upload("1", b"one"), pair.upload("1", b"two"), pair.upload("2", b"first")], [201; 3]);
     assert_eq!(
         pair.status("POST", &format!("/v2/a/blobs/uploads/?digest={}", hash::digest_bytes(b"lone")), b"lone"),
         201
     );
-    let begun = header(&pair.at(0, "POST", "/v2/a/blobs/uploads/", &[], b""), "location");
+    let location = header(&pair.at(0, "POST", "/v2/a/blobs/uploads/", &[], b""), "location");
     pair.depots[0].collect_garbage([].into());
     assert!(pair.have(b"lone")[0], "its manifest may still come");
     put(&pair.depots[0], b"of a push");
@@ -181,22 +180,22 @@ fn only_deleted_and_unreferenced_uploads_are_collected() {
     pair.a_day_later();
     let blobs: [&[u8]; 6] = [b"one", b"{}", b"first", b"of a push", b"two", b"lone"];
     assert_eq!(blobs.map(|blob| pair.have(blob)[0]), [true, true, true, true, false, false]);
-    assert_eq!((pair.have(b"two"), pair.status("GET", &begun, b"")), ([false; 2], 404));
+    assert_eq!((pair.have(b"two"), pair.status("GET", &location, b"")), ([false; 2], 404));
 }
 
 #[test]
-fn a_tag_of_the_bundle_is_not_moved() {
+fn an_upload_cannot_overwrite_a_bundle_tag() {
     let pair = Pair::new();
     assert_eq!(pair.upload("1", b"uploaded"), 201);
     let image = Image { manifest: hash::digest_bytes(&manifest(b"signed")), platforms: vec![], layers: vec![] };
     let catalogue = Catalogue { images: [("a/b:1".to_owned(), image)].into(), ..Catalogue::default() };
     let bytes = serde_json::to_vec(&catalogue).unwrap();
-    for depot in &pair.depots {
-        let mut generation = next(depot, "files/a", "first");
-        put(depot, &bytes);
+    for store in &pair.depots {
+        let mut generation = next(store, "files/a", "first");
+        put(store, &bytes);
         (generation.content.catalogue, generation.content.catalogue_size) =
             (hash::digest_bytes(&bytes), bytes.len() as u64);
-        depot.stage(&generation).and_then(|()| activate(depot, &generation)).unwrap();
+        store.stage(&generation).and_then(|()| activate(store, &generation)).unwrap();
     }
     assert_eq!([pair.upload("1", b"again"), pair.status("DELETE", "/v2/a/b/manifests/1", b"")], [403, 202]);
     pair.assert_tag("1", Some(b"signed"));
@@ -223,33 +222,34 @@ fn a_damaged_list_loses_no_blob_and_is_restored_from_the_peer() {
 fn wrong_credentials_and_invalid_requests_are_rejected() {
     let pair = Pair::new();
     let basic = |login: &str| format!("Basic {}", base64::engine::general_purpose::STANDARD.encode(login));
-    let token = |shown: &str| {
-        pair.send(0, Request::get("/quorate/token").header("authorization", shown), &mut std::io::empty()).status()
+    let token = |credentials: &str| {
+        pair.send(0, Request::get("/quorate/token").header("authorization", credentials), &mut std::io::empty())
+            .status()
     };
-    for shown in ["", "Bearer anonymous", "Bearer ", "Basic %", &basic("upload:wrong"), &basic("root:right")] {
-        assert_eq!(token(shown), 401, "{shown}");
+    for credentials in ["", "Bearer anonymous", "Bearer ", "Basic %", &basic("upload:wrong"), &basic("root:right")] {
+        assert_eq!(token(credentials), 401, "{credentials}");
     }
     assert_eq!(token(&basic("upload:right")), 200);
     let forms = ["username=upload&password=right", "username=upload&password=wrong", "password=right"];
     let by_form = |form: &str| pair.send(0, Request::post("/quorate/token"), &mut form.as_bytes()).status().as_u16();
     assert_eq!(forms.map(by_form), [200, 401, 401]);
     assert_eq!(pair.upload("1", b"one"), 201);
-    let whole = String::from_utf8(manifest(b"one")).unwrap();
+    let valid = String::from_utf8(manifest(b"one")).unwrap();
     let index =
         json!({ "schemaVersion": 2, "manifests": [{ "digest": hash::digest_bytes(b"none"), "size": 4 }] }).to_string();
-    let climbs = Uploads([("a/b:../../x".to_owned(), Upload { at_ms: 9, is: None })].into());
+    let traversal = Uploads([("a/b:../../x".to_owned(), Upload { at_ms: 9, is: None })].into());
     let wrong = [
-        ("PUT", "/v2/a/../../b/manifests/1", whole.clone(), 400),
-        ("PUT", "/v2/a/manifests/..", whole.clone(), 400),
-        ("PUT", &format!("/v2/a/manifests/{}", hash::digest_bytes(b"other")), whole.clone(), 400),
+        ("PUT", "/v2/a/../../b/manifests/1", valid.clone(), 400),
+        ("PUT", "/v2/a/manifests/..", valid.clone(), 400),
+        ("PUT", &format!("/v2/a/manifests/{}", hash::digest_bytes(b"other")), valid.clone(), 400),
         ("PUT", "/v2/a/manifests/1", String::from_utf8(manifest(b"never sent")).unwrap(), 400),
-        ("PUT", "/v2/a/manifests/1", whole.replace(":3}", ":4}"), 400),
-        ("PUT", "/v2/a/manifests/1", whole.replace(":3}", r#":3,"urls":["https://example.com"]}"#), 400),
+        ("PUT", "/v2/a/manifests/1", valid.replace(":3}", ":4}"), 400),
+        ("PUT", "/v2/a/manifests/1", valid.replace(":3}", r#":3,"urls":["https://example.com"]}"#), 400),
         ("PUT", "/v2/a/manifests/1", index, 400),
         ("PUT", "/v2/a/manifests/1", " ".repeat(5 << 20), 413),
         ("PATCH", "/v2/a/blobs/uploads/..", String::new(), 404),
         ("DELETE", &format!("/v2/a/blobs/{}", hash::digest_bytes(b"one")), String::new(), 405),
-        ("POST", OFFER, serde_json::to_string(&climbs).unwrap(), 400),
+        ("POST", OFFER, serde_json::to_string(&traversal).unwrap(), 400),
     ];
     let before = pair.depots[0].uploads();
     for (method, path, body, status) in wrong {
@@ -261,13 +261,13 @@ fn wrong_credentials_and_invalid_requests_are_rejected() {
 #[test]
 fn every_acknowledged_change_raises_the_revision_of_both_hosts() {
     let pair = Pair::new();
-    let counts = || pair.depots.each_ref().map(|depot| depot.revision().uploads);
+    let counts = || pair.depots.each_ref().map(|store| store.revision().uploads);
     assert_eq!((pair.upload("1", b"one"), counts()), (201, [1, 1]));
     assert_eq!((pair.status("DELETE", "/v2/a/b/manifests/1", b""), counts()), (202, [2, 2]));
     pair.breaks.set(true);
     assert_eq!((pair.upload("2", b"two"), counts()), (403, [2, 2]));
 
-    // A merge proves nothing by itself, because the other host may be stale too.
+    // A merge alone does not raise the count, because the peer may be stale too.
     fs::remove_file(pair.depots[0].root.join(UPLOADS)).unwrap();
     pair.depots[0].restore_uploads(&pair.depots[1].uploads().unwrap()).unwrap();
     assert_eq!(counts(), [2, 2]);
@@ -277,7 +277,7 @@ fn every_acknowledged_change_raises_the_revision_of_both_hosts() {
 }
 
 #[test]
-fn past_the_limit_tags_may_only_move() {
+fn at_the_name_limit_only_existing_tags_can_be_updated() {
     let pair = Pair::new();
     assert_eq!(pair.upload("1", b"one"), 201);
     let one = pair.depots[0].uploads().unwrap().0.remove("a/b:1").unwrap();

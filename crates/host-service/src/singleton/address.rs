@@ -10,7 +10,7 @@ use host_system::vip::{Vip, announce};
 use host_system::{Error, clock};
 use ipnet::IpNet;
 
-/// Repeated, because a former holder that thaws answers for the address until its lease controller's next round.
+/// Announcements repeat, because a former holder that resumes from a freeze answers ARP until its next round.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The host's own address, and any other source address that the kernel would use to reach a brick.

@@ -1,4 +1,4 @@
-//! The lease controller of one singleton service: it observes, lets [`Keeper`] decide, and executes the decision.
+//! The lease controller of one singleton service: it observes, lets [`LeaseController`] decide, and runs the action.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -18,7 +18,7 @@ use super::server::Unit;
 use super::state::{self, State};
 use super::{EtcdConnection, ROUND_INTERVAL, address, impairment, records};
 
-/// The shorter interval after an order, because another one may follow.
+/// The shorter interval after an action, because another one may follow.
 const FOLLOW_UP_INTERVAL: Duration = Duration::from_millis(100);
 
 struct Driver<'a> {
@@ -30,37 +30,34 @@ struct Driver<'a> {
     is_impaired: Arc<AtomicBool>,
 }
 
-/// Runs until its unit is stopped. `stop` is the time that the server may take to stop.
-///
-/// # Errors
-/// When its files cannot be read or written.
-pub fn run_controller(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> Result<(), Error> {
+/// Runs until its unit is stopped. `stop_timeout` is the time that the server may take to stop.
+pub fn run_controller(service: &str, server: &str, stop_timeout: Duration, vip: Option<IpNet>) -> Result<(), Error> {
     host_system::systemd::disable_core_dumps();
     let link = EtcdConnection::new(SITE.into())?;
-    let before = State::read(service).and_then(|state| state.term);
-    let keeper = LeaseController::new(&link.site.host, stop, before, clock::now());
+    let previous_term = State::read(service).and_then(|state| state.term);
+    let keeper = LeaseController::new(&link.site.host, stop_timeout, previous_term, clock::now());
     let mut driver =
         Driver { service, link, keeper, unit: Unit::new(service, server), vip, is_impaired: impairment::watch() };
     let (mut announced, mut logged) = (None, None);
     loop {
         let _ = sd_notify::notify(&[NotifyState::Watchdog]);
-        let seen = driver.read();
-        let order = driver.decide(seen.as_ref().ok());
+        let records = driver.read();
+        let order = driver.decide(records.as_ref().ok());
         // The address is added before the server starts, because the server may bind to it.
-        let held = match (vip, driver.keeper.may_run()) {
+        let vip_result = match (vip, driver.keeper.may_run()) {
             (Some(vip), Some(until)) => address::hold(vip, &driver.link.site, until, &mut announced),
             (Some(vip), None) => address::leave(vip).map(|()| announced = None),
             (None, _) => Ok(()),
         };
         if let Some(order) = order {
-            driver.execute(order, seen.as_ref().ok())?;
+            driver.execute(order, records.as_ref().ok())?;
         }
         let activity = driver.keeper.activity().clone();
         if logged.replace((activity.clone(), order)) != Some((activity.clone(), order)) {
             tracing::info!(?activity, ?order, "changed");
         }
         let (etcd, address) =
-            (seen.err().map(|e| e.to_string()).unwrap_or_default(), held.err().map(|e| e.to_string()));
+            (records.err().map(|e| e.to_string()).unwrap_or_default(), vip_result.err().map(|e| e.to_string()));
         let (process, at, term) = (std::process::id(), clock::now(), driver.keeper.term());
         State { process, at, term, activity, etcd, address }.write(service)?;
         match order {
@@ -76,10 +73,10 @@ impl Driver<'_> {
     fn read(&mut self) -> Result<Records, EtcdError> {
         self.link.refresh();
         let sent_at = clock::now();
-        let keep = |term: failover::singleton::Term| {
+        let renew = |term: failover::singleton::Term| {
             self.link.request(|etcd, deadline| etcd.renew_lease(term.lease, deadline))
         };
-        let renewed = self.keeper.term().map(keep).transpose()? == Some(true);
+        let renewed = self.keeper.term().map(renew).transpose()? == Some(true);
         let range = self.link.range()?;
         if renewed {
             self.keeper.renewed(sent_at);
@@ -88,10 +85,11 @@ impl Driver<'_> {
     }
 
     fn decide(&mut self, records: Option<&Records>) -> Option<Order> {
-        // No time is spent on a check while the lease runs out.
+        // Skip the health check while etcd is unreachable, because the lease is expiring.
         let server = self.unit.observe(records.is_some() && self.keeper.may_run().is_some());
         let storage = shared_mount::probe().ok;
-        // An impaired host also hands the service over, and runs it only if no other host does.
+        // Treat an impaired host like one in maintenance: it hands the service over, and runs it only if no other host
+        // does.
         let maintenance = current_list().has(&self.link.site.host) || self.is_impaired.load(Ordering::Relaxed);
         let isolated = records.is_some() && self.vip.is_some_and(|vip| address::is_isolated(vip, &self.link.site));
         let (sets, ending) = (&self.link.site.sets, state::stop_request(self.service));
@@ -107,8 +105,8 @@ impl Driver<'_> {
         })
     }
 
-    fn execute(&mut self, order: Order, seen: Option<&Records>) -> Result<(), Error> {
-        let done = match order {
+    fn execute(&mut self, order: Order, records: Option<&Records>) -> Result<(), Error> {
+        let result = match order {
             Order::Start => return self.unit.start(),
             Order::Stop => {
                 self.unit.stop();
@@ -121,11 +119,11 @@ impl Driver<'_> {
             Order::Exit => Ok(()),
             Order::Claim => self.claim(),
             Order::PublishServing => self.publish_serving(),
-            Order::Release => seen.map_or(Ok(()), |seen| self.release(seen)),
+            Order::Release => records.map_or(Ok(()), |records| self.release(records)),
         };
-        // The next round shows whether it took effect.
-        if let Err(trouble) = done {
-            tracing::warn!(%trouble, ?order, "etcd did not answer");
+        // The next round shows whether the request took effect.
+        if let Err(error) = result {
+            tracing::warn!(trouble = %error, ?order, "etcd did not answer");
         }
         Ok(())
     }
@@ -156,9 +154,9 @@ impl Driver<'_> {
         self.link.request(|etcd, deadline| etcd.txn(&txn, deadline)).map(drop)
     }
 
-    fn release(&mut self, seen: &Records) -> Result<(), EtcdError> {
+    fn release(&mut self, records: &Records) -> Result<(), EtcdError> {
         // The server must not start again once other hosts consider it stopped.
         self.unit.stop();
-        if self.unit.is_gone() { release(&mut self.link, self.service, seen) } else { Ok(()) }
+        if self.unit.is_gone() { release(&mut self.link, self.service, records) } else { Ok(()) }
     }
 }

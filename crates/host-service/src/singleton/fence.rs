@@ -24,7 +24,7 @@ const TABLE: &str = "inet quorate_fence";
 const STATUS_FILE: &str = "/run/quorate-fence/seen.json";
 /// While any host is fenced, the rules are reloaded at this interval, because a firewall reload may flush them.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(1);
-/// How long the fence may fail to sync with etcd, which is longer than an election. Also the timeout for `nft`.
+/// How long syncs with etcd may fail, which is longer than an etcd election. Also the timeout for `nft`.
 const SYNC_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// Addresses by `SERVICE/HOST`.
@@ -45,17 +45,17 @@ fn saved_path() -> PathBuf {
 
 fn wanted(site: &SingletonSite, all: &[(String, Records)]) -> FencedAddresses {
     // A permanently lost host never deletes its key, and another host may get its address.
-    let of_another =
+    let is_reassigned =
         |host: &str, address: &IpAddr| site.addresses.iter().any(|(other, own)| own == address && other != host);
-    let of = |(service, records): &(String, Records)| {
-        let one = |(host, runs): (&String, &failover::singleton::Runs)| {
+    let for_service = |(service, records): &(String, Records)| {
+        let for_host = |(host, runs): (&String, &failover::singleton::Runs)| {
             let addresses: Vec<_> =
-                runs.addresses.iter().filter(|a| a.is_ipv4() && !of_another(host, a)).copied().collect();
+                runs.addresses.iter().filter(|a| a.is_ipv4() && !is_reassigned(host, a)).copied().collect();
             (format!("{service}/{host}"), addresses)
         };
-        records.to_fence().map(one).filter(|(_, addresses)| !addresses.is_empty()).collect::<Vec<_>>()
+        records.to_fence().map(for_host).filter(|(_, addresses)| !addresses.is_empty()).collect::<Vec<_>>()
     };
-    all.iter().flat_map(of).collect()
+    all.iter().flat_map(for_service).collect()
 }
 
 /// Rejects with a reset, because dropped packets would be retransmitted after the fence is lifted.
@@ -71,9 +71,6 @@ fn load(refused: &FencedAddresses) -> Result<(), Error> {
 }
 
 /// Restores the last saved rules.
-///
-/// # Errors
-/// When the kernel rejects the rules.
 pub fn starting() -> Result<(), Error> {
     load(&read(saved_path()).unwrap_or_default())
 }
@@ -86,35 +83,34 @@ pub fn lift() -> Result<(), Error> {
 }
 
 /// Syncs the rules with etcd until the binary is replaced.
-///
-/// # Errors
-/// When its files cannot be read or written.
 pub fn watch() -> Result<(), Error> {
-    let mut link = EtcdConnection::new(FENCE.into())?;
-    let mut seen = FenceFacts { at: clock::now(), error: None, refused: read(saved_path()).unwrap_or_default() };
+    let mut connection = EtcdConnection::new(FENCE.into())?;
+    let mut facts = FenceFacts { at: clock::now(), error: None, refused: read(saved_path()).unwrap_or_default() };
     let mut loaded = clock::now();
     while !binary_was_replaced() {
-        link.refresh();
-        seen.error = follow(&mut link, &mut seen.refused).err().map(|error| net::sanitize_line(&error.to_string()));
-        if seen.error.is_none() {
-            seen.at = clock::now();
+        connection.refresh();
+        facts.error =
+            follow(&mut connection, &mut facts.refused).err().map(|error| net::sanitize_line(&error.to_string()));
+        if facts.error.is_none() {
+            facts.at = clock::now();
         }
-        if !seen.refused.is_empty() && clock::now() >= loaded + RELOAD_INTERVAL {
-            load(&seen.refused)?;
+        if !facts.refused.is_empty() && clock::now() >= loaded + RELOAD_INTERVAL {
+            load(&facts.refused)?;
             loaded = clock::now();
         }
-        publish(STATUS_FILE, &seen)?;
+        publish(STATUS_FILE, &facts)?;
         thread::sleep(ROUND_INTERVAL);
     }
     Ok(())
 }
 
 /// The acknowledgement to the lease holder comes last, when the rules are loaded and would survive a power loss.
-fn follow(link: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<(), Error> {
-    let of_etcd = |error| Error::Damaged(format!("etcd: {error}"));
-    let range = link.range().map_err(of_etcd)?;
-    let all: Vec<_> = link.site.services.iter().map(|service| (service.clone(), records(service, &range))).collect();
-    let (wanted, host) = (wanted(&link.site, &all), link.site.host.clone());
+fn follow(connection: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<(), Error> {
+    let etcd_error = |error| Error::Damaged(format!("etcd: {error}"));
+    let range = connection.range().map_err(etcd_error)?;
+    let all: Vec<_> =
+        connection.site.services.iter().map(|service| (service.clone(), records(service, &range))).collect();
+    let (wanted, host) = (wanted(&connection.site, &all), connection.site.host.clone());
     let unacknowledged: Vec<_> = all.iter().filter(|(_, records)| records.awaits_confirmation(&host)).collect();
     if wanted != *refused || !unacknowledged.is_empty() {
         load(&wanted)?;
@@ -122,25 +118,25 @@ fn follow(link: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<()
         tracing::info!(refused = ?wanted, "changed");
         *refused = wanted;
     }
-    release::release_abandoned(link, &range).map_err(of_etcd)?;
+    release::release_abandoned(connection, &range).map_err(etcd_error)?;
     unacknowledged.into_iter().try_for_each(|(service, _)| {
         let (key, revision) = (Key::Fenced(&host).path(service), range.revision.to_string());
-        link.request(|etcd, deadline| etcd.put(&key, revision.as_bytes(), deadline)).map(drop).map_err(of_etcd)
+        connection.request(|etcd, deadline| etcd.put(&key, revision.as_bytes(), deadline)).map(drop).map_err(etcd_error)
     })
 }
 
 pub fn probe() -> ProbeResult {
-    let runs = unit::active(FENCE_UNIT);
-    if !runs.ok {
-        return runs;
+    let unit_result = unit::active(FENCE_UNIT);
+    if !unit_result.ok {
+        return unit_result;
     }
-    let seen = read::<FenceFacts>(Path::new(STATUS_FILE)).unwrap_or_default();
-    let result = match seen.error {
-        _ if clock::now() < seen.at + SYNC_TIMEOUT => ProbeResult::good(),
+    let facts = read::<FenceFacts>(Path::new(STATUS_FILE)).unwrap_or_default();
+    let result = match facts.error {
+        _ if clock::now() < facts.at + SYNC_TIMEOUT => ProbeResult::good(),
         Some(error) => ProbeResult::bad(Note::new("fence-fails").with("error", error)),
         None => ProbeResult::bad(Note::new("fence-silent")),
     };
-    result.reading(FENCED, seen.refused.into_keys().collect::<Vec<_>>().join(" "))
+    result.reading(FENCED, facts.refused.into_keys().collect::<Vec<_>>().join(" "))
 }
 
 #[cfg(test)]

@@ -12,13 +12,13 @@ use host_system::network_quality;
 use wire::singleton::SITE;
 
 const INTERVAL: Duration = Duration::from_secs(1);
-/// Rounds without a report after which the last verdict ends. A faulty link loses many of the peers' reports.
+/// Rounds without a report after which the last result expires. A faulty link loses many of the peers' reports.
 const MAX_UNANSWERED: u32 = 10;
 
 /// Starts a thread that keeps the result current.
 pub(super) fn watch() -> Arc<AtomicBool> {
     let is_impaired = Arc::new(AtomicBool::new(false));
-    let verdict = Arc::clone(&is_impaired);
+    let shared = Arc::clone(&is_impaired);
     thread::spawn(move || {
         let mut unanswered = 0_u32;
         loop {
@@ -30,7 +30,7 @@ pub(super) fn watch() -> Arc<AtomicBool> {
             });
             unanswered = if report.is_some() { 0 } else { unanswered.saturating_add(1) };
             if report.is_some() || unanswered > MAX_UNANSWERED {
-                verdict.store(report.is_some_and(|report| report.own_impairment().is_some()), Ordering::Relaxed);
+                shared.store(report.is_some_and(|report| report.own_impairment().is_some()), Ordering::Relaxed);
             }
             thread::sleep(INTERVAL);
         }

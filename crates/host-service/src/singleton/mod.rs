@@ -18,9 +18,8 @@ use host_etcd::{Client, EndpointPreference, EtcdError, Range};
 use host_system::Error;
 use host_system::json_file::{read, read_required};
 
-/// The interval between rounds.
 const ROUND_INTERVAL: Duration = Duration::from_millis(400);
-/// For one request: long enough to try three members.
+/// Timeout of one request: long enough to try three members.
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(1600);
 
 /// The etcd connection of a daemon that outlives changes of members and certificates.
@@ -49,10 +48,10 @@ impl EtcdConnection {
     fn request<A>(&mut self, operation: impl FnOnce(&Client, Instant) -> Result<A, EtcdError>) -> Result<A, EtcdError> {
         let client =
             self.client.take().map_or_else(|| Client::with_preference(&self.site.etcd, &self.answering), Ok)?;
-        let answer = operation(&client, Instant::now() + REQUEST_TIMEOUT)?;
-        // After a failure the certificates are read again.
+        let response = operation(&client, Instant::now() + REQUEST_TIMEOUT)?;
+        // Keep the client only on success, so that a failure reloads the certificates.
         self.client = Some(client);
-        Ok(answer)
+        Ok(response)
     }
 
     fn range(&mut self) -> Result<Range, EtcdError> {

@@ -1,4 +1,4 @@
-//! Controls the server's unit for the lease controller. Nothing here waits for it, because the lease must be renewed.
+//! Controls the server's unit for the lease controller. No call blocks on the unit, because the lease must be renewed.
 
 use std::fs;
 use std::thread::{self, JoinHandle};
@@ -34,7 +34,7 @@ impl<'a> Unit<'a> {
         self.start.as_ref().is_some_and(|start| !start.is_finished())
     }
 
-    /// `check`: whether there is time for its health check.
+    /// `check`: whether there is time to run the health check.
     pub fn observe(&self, check: bool) -> Server {
         if self.is_starting() {
             return Server::Starting;
@@ -63,7 +63,7 @@ impl<'a> Unit<'a> {
         Ok(())
     }
 
-    /// Prevents any further start, including one that is already queued.
+    /// Also prevents a start that is already queued.
     pub fn forbid(&self) {
         let _ = fs::remove_file(permit(self.service));
     }

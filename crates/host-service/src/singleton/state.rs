@@ -31,9 +31,9 @@ pub(super) struct State {
     pub term: Option<Term>,
     #[serde(rename = "standing")]
     pub activity: Activity,
-    /// Why etcd did not answer.
+    /// The error of the last etcd request, or empty.
     pub etcd: String,
-    /// Why the address is not held.
+    /// The error from adding or removing the virtual IP.
     pub address: Option<String>,
 }
 
@@ -70,13 +70,13 @@ fn main_process() -> Option<u32> {
 /// # Errors
 /// When the server has failed on this host.
 pub fn started(service: &str) -> Result<(), Error> {
-    let begun = clock::now();
+    let started_at = clock::now();
     while let Some(process) = main_process() {
         match State::read(service).filter(|state| state.process == process).map(|state| state.activity) {
             Some(Activity::Serves | Activity::Standby { holder: Some(_), .. }) => break,
             Some(Activity::Rests) => return Err(Error::Noted(Note::new("service-ended"))),
             Some(Activity::Changes) if shared_mount::probe().ok => {}
-            _ if clock::now() >= begun + START_TIMEOUT => break,
+            _ if clock::now() >= started_at + START_TIMEOUT => break,
             _ => {}
         }
         thread::sleep(POLL_INTERVAL);
@@ -85,9 +85,6 @@ pub fn started(service: &str) -> Result<(), Error> {
 }
 
 /// Tells the lease controller to stop its server, and waits until the controller exits.
-///
-/// # Errors
-/// When the request cannot be written.
 pub fn stopping(service: &str) -> Result<(), Error> {
     write_flag(
         &stop_request_file(service),
@@ -110,39 +107,39 @@ pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Er
     if !unit.is_gone() {
         unit.kill();
     }
-    let left = vip.map_or(Ok(()), address::leave);
+    let vip_released = vip.map_or(Ok(()), address::leave);
     // systemd runs no `ExecStop` for a unit that is still starting.
     if State::read(service).is_some_and(|state| state.term.is_some())
         && systemd::has_stop_job(&lease_controller_unit(service))
     {
-        let begun = clock::now();
-        while !unit.is_gone() && clock::now() < begun + STALE_AGE {
+        let started_at = clock::now();
+        while !unit.is_gone() && clock::now() < started_at + STALE_AGE {
             thread::sleep(POLL_INTERVAL);
         }
         if unit.is_gone() {
             release::release_after_controller_exit(service);
         }
     }
-    left
+    vip_released
 }
 
 /// Passes if the server runs here and `probe_server` passes, or if this host could take over.
 pub(crate) fn probe(service: &str, server: &str, probe_server: impl FnOnce() -> ProbeResult) -> ProbeResult {
-    let own = lease_controller_unit(service);
-    let runs = unit::active(&own);
-    // The lease controller's unit is still starting for as long as its server is.
-    if !runs.ok && !host_system::processes::runs(&own) {
-        return runs;
+    let controller_unit = lease_controller_unit(service);
+    let unit_result = unit::active(&controller_unit);
+    // The lease controller's unit stays `activating` while its server starts.
+    if !unit_result.ok && !host_system::processes::runs(&controller_unit) {
+        return unit_result;
     }
     let note = |code| Note::new(code).with("service", service);
     let Some(state) = State::read(service).filter(|state| clock::now() < state.at + STALE_AGE) else {
-        return ProbeResult::bad(note("once-keeper-silent").with("unit", own));
+        return ProbeResult::bad(note("once-keeper-silent").with("unit", controller_unit));
     };
     ProbeResult::bad(match (state.activity, state.address) {
         (Activity::Serves, Some(error)) => note("once-address-fails").with("error", error),
         (Activity::Serves | Activity::Changes, _) => {
-            let seen = probe_server();
-            return if seen.ok { seen.reading(wire::LEADS, leader_role(service)) } else { seen };
+            let result = probe_server();
+            return if result.ok { result.reading(wire::LEADS, leader_role(service)) } else { result };
         }
         (Activity::Standby { holder, serves }, _) => {
             return ProbeResult::good().reading(STANDBY, holder.filter(|_| serves).unwrap_or_default());

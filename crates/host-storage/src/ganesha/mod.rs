@@ -15,14 +15,11 @@ use wire::singleton::export::{FILES, PID, STATE, VOLFILE_PORT};
 use wire::storage::{CLIENT, MOUNT_DIR};
 
 const PROGRAM: &str = "/usr/bin/ganesha.nfsd";
-/// After this message the server would keep running, and show clients an empty directory.
+/// After this log message the server would keep running, and show clients an empty directory.
 const NO_EXPORT: &str = "No export entries found";
 const READY: &str = "NFS SERVER INITIALIZED";
 
 /// Runs nfs-ganesha, and serves its volume file. systemd stops it together with this process.
-///
-/// # Errors
-/// When the server cannot start, or has exited.
 pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
     for directory in [FILES, STATE].map(|name| mount.join(name)) {
         fs::create_dir_all(&directory).map_err(Error::file("cannot create", &directory))?;
@@ -42,17 +39,17 @@ fn supervise(configuration: &Path, pid_file: &str, ready: fn()) -> Result<(), Er
     let mut command = command::engine(PROGRAM);
     command.args(["-F", "-L", "STDERR", "-p", pid_file, "-f"]).arg(configuration).stderr(Stdio::piped());
     let mut server = command.spawn().map_err(Error::file("cannot start", PROGRAM))?;
-    let mut graph = false;
+    let mut in_volfile_dump = false;
     for line in
         server.stderr.take().into_iter().flat_map(|stderr| BufReader::new(stderr).split(b'\n')).map_while(Result::ok)
     {
         let line = String::from_utf8_lossy(&line);
         // GlusterFS prints the whole volume file between two such lines.
         let border = line.starts_with("+---");
-        graph ^= border;
-        if !graph && !border && line != "Final graph:" {
+        in_volfile_dump ^= border;
+        if !in_volfile_dump && !border && line != "Final graph:" {
             // Strip the time, host and thread.
-            tracing::info!("{}", line.split_once("] ").map_or(&*line, |(_, words)| words));
+            tracing::info!("{}", line.split_once("] ").map_or(&*line, |(_, message)| message));
         }
         if line.contains(NO_EXPORT) {
             return Err(Error::Noted(Note::new("export-not-served")));
@@ -61,8 +58,8 @@ fn supervise(configuration: &Path, pid_file: &str, ready: fn()) -> Result<(), Er
             ready();
         }
     }
-    let ended = server.wait().map_err(Error::file("cannot wait for", PROGRAM))?;
-    Err(Error::Damaged(format!("{PROGRAM} exited: {ended}")))
+    let status = server.wait().map_err(Error::file("cannot wait for", PROGRAM))?;
+    Err(Error::Damaged(format!("{PROGRAM} exited: {status}")))
 }
 
 /// nfs-ganesha is the only server and tracks its clients' locks itself, so they stay valid when bricks restart. With
@@ -76,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_export_uses_the_volume_file_of_the_mount_without_strict_locks() {
+    fn strict_locks_is_removed_from_the_export_volume_file() {
         let brick = |extra: &str| format!("volume a\n    option ping-timeout 5\n{extra}end-volume\n");
         assert_eq!(without_strict_locks(&brick("    option strict-locks on\n").repeat(3)), brick("").repeat(3));
     }

@@ -10,25 +10,22 @@ use wire::Note;
 use wire::storage::nfs_server::{CONFIGURATION, CREATE_FLAG, GANESHA_CONFIGURATION, PID, Server};
 
 /// The main process of the server's unit.
-///
-/// # Errors
-/// When the server cannot start, or has exited.
 pub fn serve() -> Result<(), Error> {
     prepare(&json_file::read_required(Path::new(CONFIGURATION))?, Path::new(CREATE_FLAG))?;
-    // This host may mount its own export. Without the flag, which the server inherits, an allocation in the server can wait
-    // for the writeback of pages that only the server can write.
+    // This host may mount its own export. Without this flag, which the server inherits, a memory allocation in the
+    // server can deadlock on the writeback of pages that only the server can write.
     if let Err(error) = rustix::process::configure_io_flusher_behavior(true) {
         tracing::warn!(%error, "cannot set PR_SET_IO_FLUSHER (Linux 5.6): a local mount can hang under memory pressure");
     }
     super::supervise(Path::new(GANESHA_CONFIGURATION), PID, || drop(sd_notify::notify(&[NotifyState::Ready])))
 }
 
-/// The exported directory, if this host has one.
 pub fn data() -> Option<PathBuf> {
     json_file::read::<Server>(CONFIGURATION).map(|server| server.files()).filter(|files| files.is_dir())
 }
 
-/// An empty export in the place of a missing disk would accept writes that the disk hides when it returns.
+/// Creates a missing directory only if `flag` exists. Otherwise an empty export could replace an unmounted disk, and
+/// accept writes that the disk hides when it is mounted again.
 fn prepare(server: &Server, flag: &Path) -> Result<(), Error> {
     let (files, recovery) = (server.files(), server.recovery());
     if !files.is_dir() && !flag.exists() {
@@ -48,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_flag_allows_an_empty_export_and_only_once() {
+    fn an_empty_export_is_created_only_with_the_one_shot_flag() {
         let root = tempfile::tempdir().unwrap();
         let (server, flag) = (Server { directory: root.path().join("nfs") }, root.path().join("flag"));
         let start = || prepare(&server, &flag).map_err(|error| error.note().code);

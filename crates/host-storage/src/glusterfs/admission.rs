@@ -19,13 +19,14 @@ use super::peers::{self, Report};
 use super::{brick, changelog, isolation, refill, withdrawal};
 use crate::read_config;
 
-/// A snapshot is recognized once it is about two intervals old.
+/// A brick that was restored from a snapshot is detected if the snapshot is at least about two intervals old.
 const INTERVAL: Duration = Duration::from_millis(300);
 /// How long a quorum waits for the remaining hosts after a full outage.
 const GRACE_PERIOD: Duration = Duration::from_secs(30);
 /// The mount and the container runtimes wait for the first attempt at boot. systemd retries after that.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(3);
-/// Failed queries in a row after which a peer counts as lost. Not a duration, because a resumed host's clock can jump.
+/// Consecutive failed queries after which a peer counts as lost. Not a duration, because a resumed host's clock can
+/// jump.
 const LOST_AFTER_FAILURES: u32 = 20;
 
 fn obstacle(watch: &Watch, view: &SetView) -> Option<Note> {
@@ -55,14 +56,14 @@ pub fn check_start(directory: &Path) -> Result<(), Error> {
             obstacle(&watch, &view).filter(|_| grace_since.is_none_or(|since| clock::now() < since + GRACE_PERIOD));
         let refusal = withdrawal::reason().or(refusal);
         // A partition can end for one peer first, but `isolation::rejoin` needs both.
-        let lacks_witness = refusal.is_none() && isolation::has_stopped_brick() && !view.unreachable().is_empty();
-        if lacks_witness && clock::now() < *admitted_at.get_or_insert_with(clock::now) + ATTEMPT_TIMEOUT {
+        let awaits_peer = refusal.is_none() && isolation::has_stopped_brick() && !view.unreachable().is_empty();
+        if awaits_peer && clock::now() < *admitted_at.get_or_insert_with(clock::now) + ATTEMPT_TIMEOUT {
             drop(file);
             thread::sleep(INTERVAL);
             continue;
         }
-        for place in view.unreachable().into_iter().filter(|_| refusal.is_none()) {
-            view.own.record_absence(place, Contact::Unconfirmed);
+        for position in view.unreachable().into_iter().filter(|_| refusal.is_none()) {
+            view.own.record_absence(position, Contact::Unconfirmed);
         }
         if view.own.ledger != before {
             file.store(&view.own.ledger)?;
@@ -81,7 +82,7 @@ pub fn check_start(directory: &Path) -> Result<(), Error> {
     }
 }
 
-/// The latest results of the queries, by place.
+/// The latest query results, by brick position.
 struct PeerStates {
     peers: BTreeMap<usize, Peer>,
     lost: BTreeSet<usize>,
@@ -89,26 +90,26 @@ struct PeerStates {
 
 /// Starts one thread per peer, so that an unreachable host does not delay the others.
 pub(super) fn monitor(watch: &Watch) {
-    let peers = watch.peers().into_iter().map(|place| (place, Peer::Unreachable)).collect();
+    let peers = watch.peers().into_iter().map(|position| (position, Peer::Unreachable)).collect();
     let latest = Arc::new(Mutex::new(PeerStates { peers, lost: BTreeSet::new() }));
-    for place in watch.peers() {
+    for position in watch.peers() {
         let latest = Arc::clone(&latest);
-        thread::spawn(move || poll_peer(place, &latest));
+        thread::spawn(move || poll_peer(position, &latest));
     }
 }
 
-fn poll_peer(place: usize, latest: &Mutex<PeerStates>) {
+fn poll_peer(position: usize, latest: &Mutex<PeerStates>) {
     let (mut failures, mut logged) = (0_u32, None);
     loop {
-        // During an upgrade the binary arrives before the addresses.
+        // During an upgrade, the binary is replaced before the configuration has the addresses.
         if let Some(watch) = read_config(BRICK_DIR).ok().filter(|watch| !watch.addresses.is_empty()) {
-            let peer = peers::query(&watch, place);
+            let peer = peers::query(&watch, position);
             failures = if peer.is_unknown() { failures.saturating_add(1) } else { 0 };
             let mut latest = latest.lock().unwrap_or_else(PoisonError::into_inner);
-            latest.peers.insert(place, peer);
-            latest.lost.remove(&place);
-            latest.lost.extend((failures >= LOST_AFTER_FAILURES).then_some(place));
-            let error = update(&watch, &latest, place).err().map(|e| e.to_string());
+            latest.peers.insert(position, peer);
+            latest.lost.remove(&position);
+            latest.lost.extend((failures >= LOST_AFTER_FAILURES).then_some(position));
+            let error = update(&watch, &latest, position).err().map(|e| e.to_string());
             if error.is_some() && error != logged {
                 tracing::warn!(error, "cannot update the brick's ledger");
             }
@@ -118,7 +119,7 @@ fn poll_peer(place: usize, latest: &Mutex<PeerStates>) {
     }
 }
 
-fn update(watch: &Watch, latest: &PeerStates, place: usize) -> Result<(), Error> {
+fn update(watch: &Watch, latest: &PeerStates, position: usize) -> Result<(), Error> {
     // A disk that is not mounted yet may have the newest data, so it is not reported as empty.
     if brick::require_startable(&watch.directory).is_err() && mounts::unmounted(&watch.directory.join(DATA)).is_none() {
         return Report::default().publish();
@@ -131,9 +132,9 @@ fn update(watch: &Watch, latest: &PeerStates, place: usize) -> Result<(), Error>
         view.own.serving = false;
         tracing::warn!(reason = ?view.own.ledger.excluded, "stopped the brick");
     }
-    match view.peers.get(&place) {
+    match view.peers.get(&position) {
         Some(Peer::Tracked(peer)) => view.own.exchange(peer),
-        _ if latest.lost.contains(&place) && view.own.serving => view.own.record_absence(place, Contact::Lost),
+        _ if latest.lost.contains(&position) && view.own.serving => view.own.record_absence(position, Contact::Lost),
         _ => {}
     }
     if view.own.ledger != before {

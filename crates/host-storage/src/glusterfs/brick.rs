@@ -16,9 +16,9 @@ use super::ledger::{self, LedgerFile};
 use super::temporary_mount::TemporaryMount;
 
 const ID: &str = "trusted.glusterfs.volume-id";
-/// An attribute of the volume's root, followed by a subvolume: the generation of the latest brick at that place.
+/// Followed by a subvolume, an attribute of the volume's root: the generation of the latest brick at that position.
 const LATEST: &str = "trusted.quorate.";
-/// The brick's own generation, stored next to it. `LAST_CREATED` has that of the last brick created on this host.
+/// The file next to the brick with its generation. `LAST_CREATED` has that of the last brick created on this host.
 const GENERATION: &str = "generation";
 const LAST_CREATED: &str = "/var/lib/quorate/brick-generation";
 const JOIN_POINT: &str = "/run/quorate/brick-join";
@@ -34,9 +34,11 @@ fn is_prepared(data: &Path) -> bool {
 
 /// Whether the directory has user files. An unreadable one does not count as empty.
 pub(super) fn has_files(data: &Path) -> bool {
-    let own = |name: &str| name.starts_with(INTERNAL_PREFIX) || name == "lost+found";
+    let is_internal = |name: &str| name.starts_with(INTERNAL_PREFIX) || name == "lost+found";
     match fs::read_dir(data) {
-        Ok(mut entries) => entries.any(|entry| !entry.is_ok_and(|entry| own(&entry.file_name().to_string_lossy()))),
+        Ok(mut entries) => {
+            entries.any(|entry| !entry.is_ok_and(|entry| is_internal(&entry.file_name().to_string_lossy())))
+        }
         Err(error) => error.kind() != std::io::ErrorKind::NotFound,
     }
 }
@@ -56,11 +58,11 @@ pub(super) fn configuration() -> Result<Watch, Error> {
 pub(super) fn generations(data: &Path) -> BTreeMap<String, u64> {
     let mut names = vec![0; 64 << 10];
     let length = listxattr(data, &mut names[..]).unwrap_or(0);
-    let of = |name: &str| {
+    let read_generation = |name: &str| {
         let (subvolume, mut value) = (name.strip_prefix(LATEST)?, [0; 8]);
         getxattr(data, name, &mut value).ok().map(|_| (subvolume.to_owned(), u64::from_be_bytes(value)))
     };
-    String::from_utf8_lossy(&names[..length]).split('\0').filter_map(of).collect()
+    String::from_utf8_lossy(&names[..length]).split('\0').filter_map(read_generation).collect()
 }
 
 pub fn facts(directory: &Path) -> BrickFacts {
@@ -86,14 +88,14 @@ pub(crate) fn require_startable(directory: &Path) -> Result<(), Error> {
     if !is_prepared(&directory.join(DATA)) {
         return Err(Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display())));
     }
-    // A replaced disk has been reinstalled.
+    // An old disk that was replaced has been put back.
     if generation(directory) < read_number(Path::new(LAST_CREATED)) {
         return Err(Error::Noted(Note::new("brick-outdated").with("path", directory.join(DATA).display())));
     }
     Ok(())
 }
 
-/// The volume ID that lets the brick start is set last, so an interrupted call has no effect.
+/// Initializes an empty brick. The volume ID that lets it start is set last, so an interruption is harmless.
 pub fn prepare(brick: &NewBrick) -> Result<(), Error> {
     let data = brick.directory.join(DATA);
     if has_files(&data) {
@@ -162,18 +164,18 @@ mod tests {
             generation: 0,
             sources: vec![],
         };
-        let seen = || {
+        let observe = || {
             let facts = facts(directory.path());
             (facts.place, facts.prepared, facts.filled)
         };
-        assert_eq!(seen(), (None, false, false));
+        assert_eq!(observe(), (None, false, false));
         assert!(require_startable(directory.path()).is_err());
         fs::create_dir_all(directory.path().join(DATA).join("theirs")).unwrap();
         assert_eq!(prepare(&brick).unwrap_err().note().code, "brick-of-another");
-        assert_eq!(seen(), (None, false, true));
+        assert_eq!(observe(), (None, false, true));
         fs::remove_dir(directory.path().join(DATA).join("theirs")).unwrap();
         prepare(&brick).unwrap();
-        assert_eq!(seen(), (Some(place), true, false));
+        assert_eq!(observe(), (Some(place), true, false));
         require_startable(directory.path()).unwrap();
     }
 }

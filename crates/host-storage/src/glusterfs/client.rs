@@ -11,7 +11,7 @@ use wire::storage::subvolume;
 use super::{client_state, connected, names};
 use crate::mount_point::{self, POLL_INTERVAL};
 
-/// Before each start of the client.
+/// Runs before each start of the client.
 pub fn prepare_mount(path: &Path) -> Result<(), Error> {
     mount_point::unmount();
     release_subpaths();
@@ -24,11 +24,11 @@ pub fn prepare_mount(path: &Path) -> Result<(), Error> {
     Ok(())
 }
 
-/// A kubelet bind-mounts a volume's `subPath` once per pod, and cannot start a container on a stale mount. It recreates
-/// a missing one.
+/// Unmounts the kubelet's `subPath` bind mounts. It creates them once per pod and cannot start a container on a stale
+/// one, but recreates a missing one.
 fn release_subpaths() {
-    let of_kubelet = |mount: &Mount| mount.point.iter().any(|part| part == "volume-subpaths");
-    for mount in mounts::all().into_iter().filter(|mount| is_shared(mount) && of_kubelet(mount)) {
+    let is_subpath = |mount: &Mount| mount.point.iter().any(|part| part == "volume-subpaths");
+    for mount in mounts::all().into_iter().filter(|mount| is_shared(mount) && is_subpath(mount)) {
         let _ = umount2(&mount.point, MntFlags::MNT_DETACH);
     }
 }
@@ -40,16 +40,17 @@ pub fn await_mount() {
     }
 }
 
-/// The hosts whose bricks the client is not connected to. `bricks` is indexed by place.
+/// The hosts whose bricks the client is not connected to. `bricks` is indexed by position.
 pub(crate) fn unreached_hosts(mount: &Path, bricks: &[String]) -> Vec<String> {
-    let lacks = |(place, _): &(usize, &String)| connected(mount, &subvolume(*place)) != Some(true);
-    bricks.iter().enumerate().filter(lacks).map(|(_, host)| host.clone()).collect()
+    let is_disconnected = |(position, _): &(usize, &String)| connected(mount, &subvolume(*position)) != Some(true);
+    bricks.iter().enumerate().filter(is_disconnected).map(|(_, host)| host.clone()).collect()
 }
 
-/// The hosts whose bricks are connected again, but have lost a file lock that a process on this host holds.
+/// The hosts whose bricks have reconnected, but have lost a file lock that a process on this host holds.
 pub(crate) fn lost_locks(mount: &Path, bricks: &[String]) -> Vec<String> {
-    let is_affected = |place: usize| client_state(mount, &subvolume(place)).is_some_and(|state| has_lost_lock(&state));
-    bricks.iter().enumerate().filter(|(place, _)| is_affected(*place)).map(|(_, host)| host.clone()).collect()
+    let is_affected =
+        |position: usize| client_state(mount, &subvolume(position)).is_some_and(|state| has_lost_lock(&state));
+    bricks.iter().enumerate().filter(|(position, _)| is_affected(*position)).map(|(_, host)| host.clone()).collect()
 }
 
 /// With `strict-locks`, the client does not reopen a locked file after a reconnect, so its remote descriptor stays -1.

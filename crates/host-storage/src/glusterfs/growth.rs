@@ -18,34 +18,34 @@ const LAYOUT: (&str, &[u8]) = ("trusted.glusterfs.dht", &[0, 0, 0, 1, 0, 0, 0, 0
 /// For other directories: this set is the source of the owner and mode.
 const SOURCE: (&str, &[u8]) = ("trusted.glusterfs.dht.mds", &[0; 4]);
 
-/// Clients of a single set write neither attribute. Those of several then find no source for a directory's owner and mode, and
-/// GlusterFS 10.3 sets them to zero on all bricks.
-fn mark(top: &Path) -> Result<(), Error> {
-    let mut open = vec![top.to_owned()];
-    while let Some(directory) = open.pop() {
-        let (name, value) = if directory == top { LAYOUT } else { SOURCE };
-        let mut one = || {
+/// Sets the DHT attributes, which single-set clients do not write. Without them, multi-set clients find no source for a
+/// directory's owner and mode, and GlusterFS 10.3 sets them to zero on all bricks.
+fn mark(root: &Path) -> Result<(), Error> {
+    let mut pending = vec![root.to_owned()];
+    while let Some(directory) = pending.pop() {
+        let (name, value) = if directory == root { LAYOUT } else { SOURCE };
+        let mut visit = || {
             match lsetxattr(&directory, name, value, XattrFlags::CREATE) {
                 Ok(()) | Err(Errno::EXIST) => {}
                 Err(error) => return Err(error.into()),
             }
             for entry in fs::read_dir(&directory)? {
                 let entry = entry?;
-                let own = directory == top && entry.file_name().to_string_lossy().starts_with(INTERNAL_PREFIX);
-                if !own && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-                    open.push(entry.path());
+                let is_internal = directory == root && entry.file_name().to_string_lossy().starts_with(INTERNAL_PREFIX);
+                if !is_internal && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+                    pending.push(entry.path());
                 }
             }
             std::io::Result::Ok(())
         };
-        match one() {
+        match visit() {
             // Clients may still be deleting directories.
             Err(error)
-                if directory != top && [ErrorKind::NotFound, ErrorKind::NotADirectory].contains(&error.kind()) => {}
-            ended => ended.map_err(Error::file("cannot set an attribute of", &directory))?,
+                if directory != root && [ErrorKind::NotFound, ErrorKind::NotADirectory].contains(&error.kind()) => {}
+            result => result.map_err(Error::file("cannot set an attribute of", &directory))?,
         }
     }
-    fs::File::open(top).and_then(|top| Ok(syncfs(top)?)).map_err(Error::file("cannot write", top))
+    fs::File::open(root).and_then(|root| Ok(syncfs(root)?)).map_err(Error::file("cannot write", root))
 }
 
 pub fn perform(growth: &Growth) -> Result<(), Error> {

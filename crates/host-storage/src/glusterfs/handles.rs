@@ -1,5 +1,5 @@
 //! Repairs the GFID links that a full disk or a crash leaves missing. GlusterFS creates a file first and then its link.
-//! Without the link, healing never finds the file, and the brick stays behind forever.
+//! Without the link, self-heal never finds the file, and the brick is never fully healed.
 
 use std::fs;
 use std::io;
@@ -10,12 +10,12 @@ use host_system::store;
 use rustix::fs::lgetxattr;
 use wire::storage::BRICK_UNIT;
 
-/// Not on the brick's disk, and survives a reboot.
+/// A marker that is not on the brick's disk, and survives a reboot.
 const WAS_FULL: &str = "/var/lib/quorate/brick-was-full";
-/// In seconds. GlusterFS may still be creating younger files.
+/// GlusterFS may still be creating younger files.
 const MIN_FILE_AGE_S: i64 = 5;
 
-/// Whether less than 1% is free. GlusterFS stops writing at that point, if it notices in time.
+/// Whether less than 1% is free, which is when GlusterFS normally stops writing.
 fn is_full(data: &Path) -> bool {
     host_system::disk::usage_of_directory(data).is_some_and(|disk| disk.free < disk.size / 100)
 }
@@ -26,15 +26,15 @@ pub(super) fn note_if_full(data: &Path) {
     }
 }
 
-/// Walks the whole brick after each start, and when a full disk has space again. `repaired` is the invocation of the
-/// unit after which that was last done.
+/// Walks the whole brick after each start, and when a full disk has space again. `repaired` is the unit's invocation at
+/// the last repair.
 pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
-    let start = host_system::systemd::invocation(BRICK_UNIT);
-    let started = start.is_some() && start != *repaired;
+    let invocation = host_system::systemd::invocation(BRICK_UNIT);
+    let started = invocation.is_some() && invocation != *repaired;
     if (started || Path::new(WAS_FULL).exists()) && !is_full(data) {
         match repair(data, host_system::clock::now_ms() / 1000 - MIN_FILE_AGE_S) {
             Ok(true) => {
-                *repaired = start;
+                *repaired = invocation;
                 let _ = fs::remove_file(WAS_FULL);
             }
             Ok(false) => {}
@@ -43,7 +43,7 @@ pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
     }
 }
 
-/// The relative path of a file's GFID link.
+/// The path of a file's GFID link, relative to `.glusterfs`.
 pub(super) fn handle(path: &Path) -> Option<PathBuf> {
     let mut id = [0; 16];
     lgetxattr(path, "trusted.gfid", &mut id).ok()?;
@@ -54,34 +54,34 @@ pub(super) fn handle(path: &Path) -> Option<PathBuf> {
 
 /// Creates the missing links, and changes nothing else. Returns `false` if a file was too young to repair.
 fn repair(data: &Path, changed_before: i64) -> io::Result<bool> {
-    let (own, mut open, mut all) = (data.join(".glusterfs"), vec![data.to_owned()], true);
+    let (internal, mut pending, mut is_complete) = (data.join(".glusterfs"), vec![data.to_owned()], true);
     // Clients may delete files during the walk.
-    while let Some(directory) = open.pop() {
-        for entry in fs::read_dir(&directory).into_iter().flatten().flatten().filter(|entry| entry.path() != own) {
+    while let Some(directory) = pending.pop() {
+        for entry in fs::read_dir(&directory).into_iter().flatten().flatten().filter(|entry| entry.path() != internal) {
             let (path, Ok(metadata)) = (entry.path(), entry.metadata()) else { continue };
-            open.extend(metadata.is_dir().then(|| path.clone()));
+            pending.extend(metadata.is_dir().then(|| path.clone()));
             let Some(link) =
-                handle(&path).map(|handle| own.join(handle)).filter(|link| !link.is_symlink() && !link.exists())
+                handle(&path).map(|handle| internal.join(handle)).filter(|link| !link.is_symlink() && !link.exists())
             else {
                 continue;
             };
             if metadata.ctime() >= changed_before {
-                all = false;
+                is_complete = false;
                 continue;
             }
-            fs::DirBuilder::new().recursive(true).mode(0o700).create(link.parent().unwrap_or(&own))?;
-            let made = match handle(&directory).filter(|_| metadata.is_dir()) {
+            fs::DirBuilder::new().recursive(true).mode(0o700).create(link.parent().unwrap_or(&internal))?;
+            let created = match handle(&directory).filter(|_| metadata.is_dir()) {
                 Some(parent) => symlink(Path::new("../..").join(parent).join(entry.file_name()), &link),
                 None => fs::hard_link(&path, &link),
             };
-            match made {
+            match created {
                 Err(error) if error.kind() == io::ErrorKind::StorageFull => return Err(error),
                 Err(error) => tracing::warn!(%error, ?path, "cannot create a GFID link"),
                 Ok(()) => tracing::info!(?path, "created a missing GFID link"),
             }
         }
     }
-    Ok(all)
+    Ok(is_complete)
 }
 
 #[cfg(test)]

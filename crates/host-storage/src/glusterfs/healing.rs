@@ -23,7 +23,7 @@ use super::scrub::summary::Summary;
 use super::{admission, brick, handles, isolation, peers, program, refill, removals, scrub, withdrawal};
 use crate::read_config;
 
-/// The note of a brick that serves, but is suspended repeatedly.
+/// The note code for a brick that serves, but whose process is repeatedly suspended.
 pub const STALLING: &str = "brick-stalling";
 /// Clients retry a brick every three seconds, and their watchers report a second later.
 const CLIENT_RECONNECT_TIME: Duration = Duration::from_secs(5);
@@ -39,43 +39,43 @@ const GLFSHEAL_PATHS: [&str; 3] = [
 const REPAIR_INTERVAL: Duration = Duration::from_secs(3);
 const MAX_NAMED: usize = 5;
 
-/// The files in what `glfsheal … split-brain-info` prints, brick by brick.
-fn split_files(printed: &str) -> BTreeSet<String> {
-    printed.lines().filter(|line| line.starts_with(['/', '<'])).map(net::sanitize_line).collect()
+/// Parses the file list in the output of `glfsheal … split-brain-info`.
+fn split_files(output: &str) -> BTreeSet<String> {
+    output.lines().filter(|line| line.starts_with(['/', '<'])).map(net::sanitize_line).collect()
 }
 
-/// The file names, which only root may read.
+/// The file that lists the split-brain files. Only root may read it.
 fn split_list() -> std::path::PathBuf {
     Path::new(FACTS_FILE).with_file_name("split-brain")
 }
 
-fn watch_split_brain(seen: &Mutex<HealingFacts>) {
-    let lock = || seen.lock().unwrap_or_else(PoisonError::into_inner);
+fn watch_split_brain(facts: &Mutex<HealingFacts>) {
+    let lock = || facts.lock().unwrap_or_else(PoisonError::into_inner);
     let mut before = 0;
     loop {
         std::thread::sleep(SPLIT_CHECK_INTERVAL);
-        let waiting = lock().unhealed;
-        if (1..=waiting).contains(&std::mem::replace(&mut before, waiting)) {
-            let begun = clock::now();
+        let unhealed = lock().unhealed;
+        if (1..=unhealed).contains(&std::mem::replace(&mut before, unhealed)) {
+            let started = clock::now();
             let volfile = format!("{BRICK_DIR}/{CLIENT}");
-            let question = [VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile];
-            let words = [&program::command_line(&GLFSHEAL_PATHS)[..], &question].concat();
-            let Ok(output) = command::run(words[0], &words[1..], SPLIT_CHECK_TIMEOUT) else { continue };
+            let args = [VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile];
+            let argv = [&program::command_line(&GLFSHEAL_PATHS)[..], &args].concat();
+            let Ok(output) = command::run(argv[0], &argv[1..], SPLIT_CHECK_TIMEOUT) else { continue };
             let files = split_files(&output.stdout);
-            let named = files.iter().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
-            let _ = host_system::store::replace(&split_list(), named.as_bytes(), 0o600);
+            let names = files.iter().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
+            let _ = host_system::store::replace(&split_list(), names.as_bytes(), 0o600);
             lock().split = files.len();
             // Use at most a tenth of the time: healing stalls for as long as a host is offline.
-            std::thread::sleep(clock::now().saturating_sub(begun) * 9);
+            std::thread::sleep(clock::now().saturating_sub(started) * 9);
         }
     }
 }
 
-/// The self-heal daemon creates its own directory in each brick only once. Without it, renamed files are not healed.
-fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<String, u64>) {
-    if *known != now {
+/// Restarts the self-heal daemon, which creates its directory in each brick only once and needs it to heal renames.
+fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, current: BTreeMap<String, u64>) {
+    if *known != current {
         match command::succeed("systemctl", &["try-restart", "--no-block", HEAL_UNIT], command::DEFAULT_TIMEOUT) {
-            Ok(_) => *known = now,
+            Ok(_) => *known = current,
             Err(error) => tracing::warn!(%error, "the self-heal daemon has not detected the new brick"),
         }
     }
@@ -83,8 +83,8 @@ fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<Stri
 
 /// Runs until the binary is replaced.
 pub fn watch() -> Result<(), Error> {
-    let seen = Arc::new(Mutex::new(HealingFacts::default()));
-    let shared = Arc::clone(&seen);
+    let facts = Arc::new(Mutex::new(HealingFacts::default()));
+    let shared = Arc::clone(&facts);
     std::thread::spawn(move || watch_split_brain(&shared));
     let data = read_config(BRICK_DIR)?.directory.join(DATA);
     admission::monitor(&read_config(BRICK_DIR)?);
@@ -92,12 +92,12 @@ pub fn watch() -> Result<(), Error> {
     std::thread::spawn(withdrawal::watch);
     std::thread::spawn(isolation::watch);
     scrub::start();
-    let (repaired, compared) = (data.clone(), data.clone());
-    std::thread::spawn(move || removals::watch(&compared));
+    let (repair_dir, compare_dir) = (data.clone(), data.clone());
+    std::thread::spawn(move || removals::watch(&compare_dir));
     std::thread::spawn(move || {
-        let mut start = None;
+        let mut invocation = None;
         loop {
-            handles::repair_if_due(&repaired, &mut start);
+            handles::repair_if_due(&repair_dir, &mut invocation);
             std::thread::sleep(REPAIR_INTERVAL);
         }
     });
@@ -105,11 +105,11 @@ pub fn watch() -> Result<(), Error> {
     while !binary_was_replaced() {
         handles::note_if_full(&data);
         restart_for_a_new_brick(&mut generations, brick::generations(&data));
-        let now = observe(&read_config(BRICK_DIR)?);
+        let observed = observe(&read_config(BRICK_DIR)?);
         {
-            let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
-            *seen = HealingFacts { split: seen.split.min(now.unhealed), ..now };
-            publish(FACTS_FILE, &*seen)?;
+            let mut facts = facts.lock().unwrap_or_else(PoisonError::into_inner);
+            *facts = HealingFacts { split: facts.split.min(observed.unhealed), ..observed };
+            publish(FACTS_FILE, &*facts)?;
         }
         std::thread::sleep(PROBE_INTERVAL);
     }
@@ -117,12 +117,13 @@ pub fn watch() -> Result<(), Error> {
 }
 
 fn has_just_started() -> bool {
-    let noted = fs::symlink_metadata(format!("/run/systemd/units/invocation:{BRICK_UNIT}")).and_then(|m| m.modified());
-    noted.is_ok_and(|since| since.elapsed().is_ok_and(|age| age < CLIENT_RECONNECT_TIME))
+    let started_at =
+        fs::symlink_metadata(format!("/run/systemd/units/invocation:{BRICK_UNIT}")).and_then(|m| m.modified());
+    started_at.is_ok_and(|since| since.elapsed().is_ok_and(|age| age < CLIENT_RECONNECT_TIME))
 }
 
-/// A brick's `trusted.*` attributes look absent without this capability. The agent of a replicated database is root, but
-/// lacks it.
+/// Without `CAP_SYS_ADMIN`, a brick's `trusted.*` attributes appear absent. The agent of a replicated database runs as
+/// root, but lacks that capability.
 fn can_read_attributes() -> bool {
     rustix::thread::capabilities(None)
         .is_ok_and(|sets| sets.effective.contains(rustix::thread::CapabilitySet::SYS_ADMIN))
@@ -134,41 +135,48 @@ pub fn probe() -> ProbeResult {
         Err(error) => return ProbeResult::bad(error.note()),
     };
     let (watched, report, scrub) = (recent_facts(), peers::local().unwrap_or_default(), Summary::load());
-    let split = watched.as_ref().map_or(0, |seen| seen.split);
+    let split = watched.as_ref().map_or(0, |facts| facts.split);
     // The quorum guard needs the current state, not that of a second ago.
-    let seen = can_read_attributes().then(|| observe(&config)).or(watched).unwrap_or_default();
+    let facts = can_read_attributes().then(|| observe(&config)).or(watched).unwrap_or_default();
     let directory = &config.directory;
-    let runs = unit::active(BRICK_UNIT);
+    let unit_result = unit::active(BRICK_UNIT);
     let mut helpers = [(HEAL_UNIT, "heal"), (BRICK_WATCH_UNIT, "watch")].into_iter();
-    let remark = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
-    let result = if !runs.ok {
-        let lost = can_read_attributes().then(|| brick::require_startable(directory).err()).flatten();
-        lost.map(|error| error.note()).or_else(withdrawal::reason).or(report.obstacle).map_or(runs, ProbeResult::bad)
+    let warning = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
+    let result = if !unit_result.ok {
+        let startup_error = can_read_attributes().then(|| brick::require_startable(directory).err()).flatten();
+        startup_error
+            .map(|error| error.note())
+            .or_else(withdrawal::reason)
+            .or(report.obstacle)
+            .map_or(unit_result, ProbeResult::bad)
     } else if has_just_started() {
         ProbeResult::bad(Note::new("brick-starting"))
     } else if withdrawal::is_stalling() {
-        remark(Note::new(STALLING))
-    } else if split > 0 && seen.unhealed > 0 {
+        warning(Note::new(STALLING))
+    } else if split > 0 && facts.unhealed > 0 {
         let glfsheal = program::command_line(&GLFSHEAL_PATHS).join(" ");
-        let keep = format!("{glfsheal} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
+        let resolve_command =
+            format!("{glfsheal} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
         let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());
-        remark(note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("command", keep))
+        warning(
+            note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("command", resolve_command),
+        )
     } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::active(unit).ok) {
-        remark(Note::new("brick-unaided").with("unit", unit).with("task", task))
+        warning(Note::new("brick-unaided").with("unit", unit).with("task", task))
     } else {
-        scrub.note(&config).map_or_else(ProbeResult::good, remark)
+        scrub.note(&config).map_or_else(ProbeResult::good, warning)
     };
     let rolled_back = config.hosts(&report.rolled_back);
     // The pending heals of an excluded brick are as outdated as its files.
     let is_excluded = report.brick.is_some_and(|brick| brick.ledger.excluded.is_some());
-    let behind: BTreeSet<_> = seen.behind.into_iter().filter(|_| !is_excluded).chain(rolled_back.clone()).collect();
+    let behind: BTreeSet<_> = facts.behind.into_iter().filter(|_| !is_excluded).chain(rolled_back.clone()).collect();
     let behind = Vec::from_iter(behind).join(" ");
     let saved: Vec<_> =
         refill::list_set_aside(directory, refill::PRESERVED_PREFIX).iter().map(|it| it.display().to_string()).collect();
     result
         .reading(COPY, "yes")
         .reading(BEHIND, behind)
-        .reading(reading::UNHEALED, seen.unhealed)
+        .reading(reading::UNHEALED, facts.unhealed)
         .reading("splitBrain", split)
         .reading(ROLLED_BACK, rolled_back.join(" "))
         .reading("staleBricks", rolled_back.len())
@@ -182,7 +190,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_host_without_a_brick_configuration_reports_that() {
+    fn probe_reports_a_missing_brick_configuration() {
         assert_eq!(probe().note.unwrap().code, "brick-not-configured");
     }
 

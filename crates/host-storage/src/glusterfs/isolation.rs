@@ -1,8 +1,8 @@
-//! Removes blame that a data brick recorded while a partition cut its host off.
+//! Removes blame (pending-heal counters) that a data brick recorded while a network partition isolated its host.
 //!
-//! A write from that host can reach the arbiter but not the other data brick. The client then records the miss on the
-//! local brick alone, and reports an error. The majority continues and blames the isolated brick, so after the partition
-//! each data brick blames the other and clients can read neither. The brick therefore stops before it can rejoin.
+//! A write from that host can reach the arbiter but not the other data brick. The client then blames that brick on the
+//! local brick only, and reports an error. The majority continues and blames the isolated brick, which causes
+//! split-brain after the partition. The isolated brick therefore stops before it can rejoin.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -27,9 +27,9 @@ use crate::read_config;
 const MARKER: &str = "/var/lib/quorate/brick-isolated.json";
 const INTERVAL: Duration = Duration::from_millis(200);
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
-/// Longer than the pauses of a working exchange, and shorter than the clients' ping timeout.
+/// Longer than the pauses of a working ledger exchange, and shorter than the clients' ping timeout.
 const SUSPICIOUS_SILENCE: Range<Duration> = Duration::from_secs(1)..Duration::from_millis(4500);
-/// Only operations in flight are recorded, so a longer index has another cause.
+/// An isolated write blames only the files in flight, so a longer index has another cause.
 const MAX_FILES: usize = 200;
 
 pub(super) fn watch() {
@@ -50,8 +50,8 @@ pub(super) fn watch() {
     }
 }
 
-/// Accepts only blame that appears after the host was proven isolated while its clients were still connected. A client
-/// that has already lost the other data brick acknowledges writes before it records them.
+/// Detects blame that appears after the host was proven isolated while its clients were still connected. Other blame
+/// must stay: a client that has already lost the other data brick acknowledges writes before it records them.
 #[derive(Default)]
 struct IsolationDetector {
     /// The ledger's count with the other data brick, which advances while both serve.
@@ -81,7 +81,7 @@ impl IsolationDetector {
     }
 }
 
-/// The places of the arbiter and of the other data brick, if this is a data brick in a set with an arbiter.
+/// The positions of the arbiter and of the other data brick, if this is a data brick in a set with an arbiter.
 fn roles(watch: &Watch) -> Option<(usize, usize)> {
     let (arbiters, others): (Vec<_>, Vec<_>) = watch.peers().into_iter().partition(|it| watch.arbiters.contains(it));
     arbiters.first().copied().zip(others.first().copied())
@@ -89,13 +89,14 @@ fn roles(watch: &Watch) -> Option<(usize, usize)> {
 
 /// Tests the bricks' port, because stopped agents must not stop a brick.
 fn is_isolated(watch: &Watch) -> bool {
-    let is_silent = |place: usize| {
+    let is_unreachable = |position: usize| {
         let connect = |address| TcpStream::connect_timeout(&SocketAddr::new(address, PORT), CONNECT_TIMEOUT);
-        let error = watch.addresses.get(place).copied().map(connect).and_then(Result::err);
+        let error = watch.addresses.get(position).copied().map(connect).and_then(Result::err);
         error.is_some_and(|error| error.kind() != ErrorKind::ConnectionRefused)
     };
     thread::scope(|scope| {
-        let attempts = Vec::from_iter(watch.peers().into_iter().map(|place| scope.spawn(move || is_silent(place))));
+        let attempts =
+            Vec::from_iter(watch.peers().into_iter().map(|position| scope.spawn(move || is_unreachable(position))));
         attempts.into_iter().all(|attempt| attempt.join().unwrap_or(false))
     })
 }
@@ -114,7 +115,7 @@ pub(super) fn has_stopped_brick() -> bool {
     Path::new(MARKER).exists()
 }
 
-/// Runs when the brick is about to start. Without proof from the arbiter, the blame stays.
+/// Runs before the brick starts. Removes the blame only if the arbiter proves it wrong.
 pub(super) fn rejoin(watch: &Watch, view: &SetView) -> Result<(), Error> {
     let Some(arbiter) = read::<Incarnation>(MARKER) else { return Ok(()) };
     fs::remove_file(MARKER).map_err(Error::file("cannot remove", MARKER))?;
@@ -132,10 +133,10 @@ pub(super) fn rejoin(watch: &Watch, view: &SetView) -> Result<(), Error> {
 
 /// Data and metadata stay dirty, so that self-heal compares the copies even if no client has changed them since.
 ///
-/// A dirty directory would be merged, which undoes the majority's deletions. Its blame is therefore dropped if the
-/// majority has changed it, and otherwise does no harm.
-fn clear_blame(file: &Path, place: usize, clears_entries: bool) -> rustix::io::Result<()> {
-    let attribute = changelog::blame_attribute(place);
+/// A dirty directory would be merged, which undoes the majority's deletions. Its blame is therefore cleared if the
+/// majority has changed it, and is harmless otherwise.
+fn clear_blame(file: &Path, position: usize, clears_entries: bool) -> rustix::io::Result<()> {
+    let attribute = changelog::blame_attribute(position);
     let (mut dirty, mut blame) = (changelog::counters(file, changelog::DIRTY), changelog::counters(file, &attribute));
     let (content, entries) = blame.split_at_mut(changelog::ENTRIES_OFFSET);
     dirty.iter_mut().zip(content).for_each(|(dirty, blame)| *dirty |= std::mem::take(blame));
@@ -150,8 +151,8 @@ fn clear_blame(file: &Path, place: usize, clears_entries: bool) -> rustix::io::R
 mod tests {
     use super::*;
 
-    /// One character per second: the count advances (`+`), both peers are silent (`i`) or only one is (`-`).
-    /// `B` and `b` are like `i` and `-`, with blame.
+    /// One character per second: the count advances (`+`), both peers are unreachable (`i`) or only one is (`-`). `B`
+    /// and `b` are like `i` and `-`, with blame.
     #[test]
     fn only_blame_that_follows_a_sudden_isolation_stops_the_brick() {
         for (case, seconds, expected) in [

@@ -1,4 +1,4 @@
-//! The file that stores a brick's [`Ledger`]. It is never cached, because the disk can be restored under a running watcher.
+//! The file that stores a brick's [`Ledger`]. It is never cached, because the disk can be restored at any time.
 
 use std::fs::File;
 use std::io::Read;

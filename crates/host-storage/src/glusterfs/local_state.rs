@@ -23,12 +23,12 @@ pub(super) fn has_process() -> bool {
     !is_pending() && processes::runs(BRICK_UNIT)
 }
 
-/// Reads the ledger after the peers' reports, so that they cannot refer to a later count than it has.
+/// Reads the ledger. Query `peers` first, so that their reports cannot refer to a later count than the ledger has.
 pub(super) fn load(watch: &Watch, peers: BTreeMap<usize, Peer>) -> Result<(LedgerFile, SetView), Error> {
     brick::require_startable(&watch.directory)?;
     let place = watch.place().ok_or_else(|| Error::Noted(Note::new("brick-not-configured")))?;
     let serving = has_process() && unit::active(BRICK_UNIT).ok;
-    // The operator may be deleting a stopped brick.
+    // Do not create the file for a stopped brick: the operator may be deleting it.
     let mut file = LedgerFile::open(&watch.directory.join(DATA), serving || is_pending())?;
     let ledger = file.load(brick::generation(&watch.directory))?;
     let own = Brick {

@@ -1,4 +1,7 @@
 //! GlusterFS on a host: its brick and its client.
+//!
+//! A brick's position ("place") is its index in the volume. A brick "blames" another when it records changes that the
+//! other has missed.
 
 pub mod admission;
 pub mod brick;

@@ -25,7 +25,7 @@ fn configured() -> Result<String, Error> {
 pub(crate) fn restore_entries() -> Option<Note> {
     let file = Path::new(components::HOSTS_FILE);
     let names = configured().ok().filter(|names| !holds_block(file, NAMES_MARKER, names))?;
-    // A file that another process is writing may be empty for a moment, and would lose its other entries.
+    // Skip a recently modified file: another process may be rewriting it, and its other entries would be lost.
     let age = fs::metadata(file).and_then(|file| file.modified()).ok().and_then(|at| at.elapsed().ok());
     if age.is_some_and(|age| age < MIN_FILE_AGE) {
         return None;
@@ -42,7 +42,7 @@ pub fn disconnect_replaced_bricks(client: i32) -> Result<(), Error> {
     let Some(client) = Pid::from_raw(client) else { return Ok(()) };
     let bricks: Vec<IpAddr> = configured()?.lines().filter_map(|line| line.split(' ').next()?.parse().ok()).collect();
     if let Err(error) = disconnect_all_but(client, &bricks, PORT) {
-        // Before Linux 5.6.
+        // Closing another process's socket needs Linux 5.6.
         tracing::warn!("cannot close the connection to a replaced brick ({error}); remounting the storage");
         let _ = kill_process(client, Signal::TERM);
     }
@@ -62,13 +62,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_connection_to_a_replaced_brick_is_ended() {
+    fn only_the_connection_to_a_replaced_brick_is_closed() {
         let brick = TcpListener::bind("127.0.0.1:0").unwrap();
         let port = brick.local_addr().unwrap().port();
         let replaced = TcpListener::bind(("127.0.0.2", port)).unwrap();
         let another = TcpListener::bind("127.0.0.2:0").unwrap();
         let mut connections =
-            [&brick, &replaced, &another].map(|to| TcpStream::connect(to.local_addr().unwrap()).unwrap());
+            [&brick, &replaced, &another].map(|listener| TcpStream::connect(listener.local_addr().unwrap()).unwrap());
         disconnect_all_but(rustix::process::getpid(), &["127.0.0.1".parse().unwrap()], port).unwrap();
         assert_eq!(connections.each_mut().map(|connection| connection.write(b"x").is_ok()), [true, false, true]);
     }

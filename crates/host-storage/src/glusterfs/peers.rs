@@ -1,4 +1,4 @@
-//! The reports that bricks exchange. The agents carry them, because they are needed before any brick serves.
+//! The reports that bricks exchange. The agents serve them, because they are needed before any brick runs.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -21,7 +21,7 @@ use crate::read_config;
 
 pub const ROUTE: &str = "/brick";
 const PUBLISHED: &str = "/run/quorate-brick/report.json";
-/// Followed by a place. Exists once that peer has signed a report, after which its unsigned reports are rejected.
+/// Followed by a position. Exists once that peer has signed a report, after which its unsigned reports are rejected.
 const HAS_SIGNED: &str = "/var/lib/quorate/brick-signed-";
 const MAX_AGE: Duration = Duration::from_secs(5);
 
@@ -36,7 +36,7 @@ pub struct Report {
     pub(super) rolled_back: Vec<usize>,
     pub(super) unreachable: Vec<usize>,
     pub(super) in_sync: bool,
-    /// Only an arbiter lists them, for a data brick that returns from a partition.
+    /// Set only by an arbiter, for a data brick that rejoins after a partition.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) changed_directories: Vec<String>,
     pub(super) scrub: Summary,
@@ -66,12 +66,12 @@ enum Rejection {
     Downgraded,
 }
 
-fn request(watch: &Watch, place: usize) -> Result<Report, Rejection> {
-    let address = SocketAddr::new(*watch.addresses.get(place).ok_or(Rejection::Unusable)?, AGENT_PORT);
+fn request(watch: &Watch, position: usize) -> Result<Report, Rejection> {
+    let address = SocketAddr::new(*watch.addresses.get(position).ok_or(Rejection::Unusable)?, AGENT_PORT);
     let challenge = Challenge::random(ROUTE);
     let (status, body) =
         http::get(&format!("http://{address}{}", challenge.path())).map_err(|_| Rejection::Unusable)?;
-    let marker = format!("{HAS_SIGNED}{place}");
+    let marker = format!("{HAS_SIGNED}{position}");
     accept(status, &body, Path::new(&marker), |report| challenge.verify(&signed::credentials(), address.ip(), report))
 }
 
@@ -99,15 +99,15 @@ fn accept(
     }
 }
 
-pub(super) fn fetch(watch: &Watch, place: usize) -> Option<Report> {
-    request(watch, place).ok()
+pub(super) fn fetch(watch: &Watch, position: usize) -> Option<Report> {
+    request(watch, position).ok()
 }
 
-pub(super) fn query(watch: &Watch, place: usize) -> Peer {
-    match request(watch, place).map(|report| report.brick) {
-        // An arbiter must never count as a copy of the data, whatever it reports.
-        Ok(Some(brick)) if brick.place == place => {
-            Peer::Tracked(Brick { arbiter: watch.arbiters.contains(&place), ..brick })
+pub(super) fn query(watch: &Watch, position: usize) -> Peer {
+    match request(watch, position).map(|report| report.brick) {
+        // An arbiter must never count as a copy of the data, regardless of its report.
+        Ok(Some(brick)) if brick.place == position => {
+            Peer::Tracked(Brick { arbiter: watch.arbiters.contains(&position), ..brick })
         }
         Ok(None) => Peer::Untracked,
         Err(Rejection::Downgraded) => Peer::Downgraded,
@@ -117,19 +117,21 @@ pub(super) fn query(watch: &Watch, place: usize) -> Peer {
 
 pub(super) fn query_all(watch: &Watch) -> BTreeMap<usize, Peer> {
     thread::scope(|scope| {
-        let spawn = |place| (place, scope.spawn(move || query(watch, place)));
+        let spawn = |position| (position, scope.spawn(move || query(watch, position)));
         let queries: Vec<_> = watch.peers().into_iter().map(spawn).collect();
-        queries.into_iter().map(|(place, query)| (place, query.join().unwrap_or(Peer::Unreachable))).collect()
+        queries.into_iter().map(|(position, query)| (position, query.join().unwrap_or(Peer::Unreachable))).collect()
     })
 }
 
 /// Fails if this mount reads from a brick that is stale, or that serves alone and cannot know whether it is.
 pub fn ensure_current(mount: &Path) -> Result<(), Note> {
     let Ok(watch) = read_config(MOUNT_DIR) else { return Ok(()) };
-    let in_use = |place: &usize| connected(mount, &subvolume(*place)) == Some(true);
-    let reports = (0..watch.addresses.len()).filter(in_use).filter_map(|place| fetch(&watch, place));
+    let in_use = |position: &usize| connected(mount, &subvolume(*position)) == Some(true);
+    let reports = (0..watch.addresses.len()).filter(in_use).filter_map(|position| fetch(&watch, position));
     let stale = reports.flat_map(possibly_stale).find(in_use);
-    stale.map_or(Ok(()), |place| Err(Note::new("brick-possibly-stale").with("host", watch.hosts(&[place]).concat())))
+    stale.map_or(Ok(()), |position| {
+        Err(Note::new("brick-possibly-stale").with("host", watch.hosts(&[position]).concat()))
+    })
 }
 
 fn possibly_stale(report: Report) -> Vec<usize> {
@@ -169,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn backups_avoid_a_brick_that_started_alone_but_not_one_that_outlived_its_peer() {
+    fn unconfirmed_and_rolled_back_bricks_are_possibly_stale() {
         for (contact, rolled_back, expected) in [
             (Contact::Lost, vec![], vec![]),
             (Contact::Unconfirmed, vec![], vec![0]),

@@ -31,13 +31,13 @@ pub(super) fn observe(watch: &Watch) -> HealingFacts {
     let files = changelog::waiting(&data).take(MAX_COUNTED).count();
     let mut behind = BTreeSet::new();
     for file in changelog::pending_files(&data).take(SAMPLE_SIZE.min(files)) {
-        let blamed = (0..watch.bricks.len()).filter(|place| changelog::blames(&file, *place));
-        behind.extend(blamed.map(|place| watch.bricks[place].clone()));
+        let blamed = (0..watch.bricks.len()).filter(|position| changelog::blames(&file, *position));
+        behind.extend(blamed.map(|position| watch.bricks[position].clone()));
     }
     HealingFacts { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files }, behind, split: 0 }
 }
 
-/// The places of the bricks that lack changes which this brick has.
+/// The positions of the bricks that have missed changes of this brick.
 pub(super) fn blamed(watch: &Watch) -> BTreeSet<usize> {
     recent_facts().unwrap_or_else(|| observe(watch)).behind.iter().filter_map(|host| watch.place_of(host)).collect()
 }
@@ -71,8 +71,8 @@ mod tests {
             arbiters: vec![],
         };
         let index = data.join(changelog::INDEX);
-        for made in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
-            fs::create_dir_all(made).unwrap();
+        for path in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
+            fs::create_dir_all(path).unwrap();
         }
         fs::write(data.join("file"), "").unwrap();
         fs::hard_link(data.join("file"), data.join(".glusterfs/ab/cd/abcd1")).unwrap();
@@ -80,14 +80,14 @@ mod tests {
         for name in ["xattrop-0", "abcd1", "abcd2"] {
             fs::write(index.join(name), "").unwrap();
         }
-        let note = |name: &str, place: usize, changes: u8| {
+        let set_blame = |name: &str, position: usize, changes: u8| {
             let counters = [0, 0, 0, changes, 0, 0, 0, 0, 0, 0, 0, 0];
-            setxattr(data.join(name), changelog::blame_attribute(place), &counters, XattrFlags::empty()).unwrap();
-            let seen = observe(&watch);
-            (seen.unhealed, seen.behind.into_iter().collect::<String>())
+            setxattr(data.join(name), changelog::blame_attribute(position), &counters, XattrFlags::empty()).unwrap();
+            let facts = observe(&watch);
+            (facts.unhealed, facts.behind.into_iter().collect::<String>())
         };
-        assert_eq!(note("file", 1, 0), (0, String::new()), "healed, but still in the index");
-        assert_eq!(note("file", 1, 3), (2, "b".to_owned()));
-        assert_eq!(note("folder", 2, 1), (2, "bc".to_owned()));
+        assert_eq!(set_blame("file", 1, 0), (0, String::new()), "healed, but still in the index");
+        assert_eq!(set_blame("file", 1, 3), (2, "b".to_owned()));
+        assert_eq!(set_blame("folder", 2, 1), (2, "bc".to_owned()));
     }
 }

@@ -20,14 +20,12 @@ pub(super) fn command_line(paths: &[&'static str]) -> Vec<&'static str> {
 }
 
 /// Replaces this process with a binary from the engine image.
-///
-/// # Errors
-/// When it cannot be started.
 pub fn exec_in_image(program: &str, arguments: &[String]) -> Result<Infallible, Error> {
     // In a switch from the image back to packages, the mount's unit is updated last.
     let Some(image) = image::root_of_package(PACKAGE) else { return command::exec(program, arguments) };
     let brick = (program == BRICK_PROGRAM).then(|| read_config(BRICK_DIR)).transpose()?;
     let point = arguments.last().map(Path::new).filter(|last| program == CLIENT_PROGRAM && last.is_absolute());
-    let needs = brick.as_ref().map(|brick| HostMount::Directory(&brick.directory)).or(point.map(HostMount::MountPoint));
-    chroot::exec(&image, needs.unwrap_or(HostMount::Nothing), program, arguments)
+    let host_mount =
+        brick.as_ref().map(|brick| HostMount::Directory(&brick.directory)).or(point.map(HostMount::MountPoint));
+    chroot::exec(&image, host_mount.unwrap_or(HostMount::Nothing), program, arguments)
 }

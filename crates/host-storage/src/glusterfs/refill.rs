@@ -16,15 +16,15 @@ use wire::storage::{BRICK_DIR, DATA, Watch, subvolume};
 use super::{brick, local_state, peers};
 use crate::read_config;
 
-/// Name prefixes in the brick's directory: data that only the operator deletes, and data that the other bricks supersede.
+/// Name prefixes in the brick's directory: data that only the operator deletes, and data that other bricks supersede.
 pub(super) const PRESERVED_PREFIX: &str = "quorate-kept-";
 const REDUNDANT_PREFIX: &str = "quorate-stale-";
 const FAILURE_FILE: &str = "/run/quorate-brick/refill-failure";
 const MOUNT_POINT: &str = "/run/quorate-brick/refill";
-/// A decision must stand this long: other stale bricks exclude themselves meanwhile, and clients reconnect to the sources.
+/// How long a decision must stay unchanged. Meanwhile other stale bricks exclude themselves, and clients reconnect.
 const CONFIRMATION_DELAY: Duration = Duration::from_secs(5);
 
-/// A note that names a command to run on the host.
+/// A note whose message includes a `quorate` command to run on the host.
 pub(super) fn command_note(code: &str) -> Note {
     Note::new(code).with("program", wire::PROGRAM)
 }
@@ -32,7 +32,9 @@ pub(super) fn command_note(code: &str) -> Note {
 pub(super) fn describe(watch: &Watch, recovery: &Recovery) -> Note {
     let data = watch.directory.join(DATA);
     match recovery {
-        Recovery::WaitFor(places) => Note::new("brick-refill-waits").with("hosts", watch.hosts(places).join(", ")),
+        Recovery::WaitFor(positions) => {
+            Note::new("brick-refill-waits").with("hosts", watch.hosts(positions).join(", "))
+        }
         Recovery::Refill { .. } | Recovery::Adopt => match read::<String>(Path::new(FAILURE_FILE)) {
             Some(error) => Note::new("brick-refill-failed").with("error", error).with("path", data.display()),
             None => Note::new("brick-stale"),
@@ -91,15 +93,15 @@ fn recover(watch: &Watch, decided: &mut Option<(Recovery, Duration)>) -> Result<
             let (own, sources) = (subvolume(view.own.place), sources.into_iter().map(subvolume).collect::<Vec<_>>());
             let counter = (format!("refills-{own}"), ledger.incarnation.refills);
             brick::mark_empty(Path::new(MOUNT_POINT), &own, &sources, counter).map_err(Error::Damaged)?;
-            // The operator may have accepted this brick, or changed its disk, meanwhile.
-            let (_lock, now) = local_state::load(watch, view.peers)?;
-            if now.own.ledger == view.own.ledger { replace(&watch.directory, &ledger, redundant) } else { Ok(()) }
+            // Recheck: the operator may have accepted this brick, or replaced its disk, meanwhile.
+            let (_lock, current) = local_state::load(watch, view.peers)?;
+            if current.own.ledger == view.own.ledger { replace(&watch.directory, &ledger, redundant) } else { Ok(()) }
         }
         _ => Ok(()),
     }
 }
 
-/// One atomic exchange, so a crash leaves either the excluded brick or the empty one.
+/// Swaps the directories atomically, so a crash leaves either the excluded brick or the empty one.
 fn replace(directory: &Path, ledger: &Ledger, redundant: bool) -> Result<(), Error> {
     let data = directory.join(DATA);
     if data.is_symlink() {

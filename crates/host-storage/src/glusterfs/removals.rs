@@ -1,5 +1,5 @@
-//! Finds directories that were removed from only some bricks. GlusterFS records every change that a brick has refused,
-//! except for "Directory not empty". A brick that is being healed can therefore keep a directory that the others
+//! Finds directories that were removed from only some bricks. GlusterFS records every change that fails on a brick,
+//! except with "Directory not empty". A brick that is being healed can therefore keep a directory that the others
 //! removed, or remove one that they keep. Self-heal does not detect that, and never heals files that were moved out of
 //! such a directory.
 //!
@@ -24,28 +24,28 @@ use super::temporary_mount::TemporaryMount;
 use crate::read_config;
 
 const MOUNT_POINTS: &str = "/run/quorate-brick/compared";
-/// A change in progress differs briefly, so only a difference seen twice in a row is blamed.
+/// A change in progress causes a brief difference, so only one that is seen twice in a row is blamed.
 const COMPARE_INTERVAL: Duration = Duration::from_secs(2);
-/// In seconds. The watcher may restart in the middle of healing.
+/// How far back the first comparison looks, because the watcher may restart during healing.
 const STARTUP_LOOKBACK_S: i64 = 600;
 
-/// A brick, and a directory that it wrongly has or lacks.
+/// A brick's position, and a directory that it wrongly has or lacks.
 type Deviation = (usize, PathBuf);
 
-/// The subdirectories of one directory, by the place of the brick.
+/// The subdirectories of one directory, by brick position.
 type Listed = BTreeMap<usize, BTreeSet<OsString>>;
 
-/// The root directories of a replica set's bricks on this host, by place.
+/// The root directories of a replica set's bricks on this host, by position.
 struct Set {
     own: usize,
     roots: BTreeMap<usize, PathBuf>,
 }
 
 impl Set {
-    /// The changes of a directory that `noted_by` records as pending for `place`: data, metadata and entries.
-    fn pending_changes(&self, noted_by: usize, directory: &Path, place: usize) -> io::Result<[u8; 12]> {
-        let (mut changes, name) = ([0; 12], format!("trusted.afr.{}", subvolume(place)));
-        match lgetxattr(self.roots[&noted_by].join(directory), name, &mut changes) {
+    /// The counters (data, metadata, entries) with which brick `recorded_by` blames `position` for a directory.
+    fn pending_changes(&self, recorded_by: usize, directory: &Path, position: usize) -> io::Result<[u8; 12]> {
+        let (mut changes, name) = ([0; 12], format!("trusted.afr.{}", subvolume(position)));
+        match lgetxattr(self.roots[&recorded_by].join(directory), name, &mut changes) {
             Ok(_) | Err(Errno::NODATA) => Ok(changes),
             Err(error) => Err(error.into()),
         }
@@ -53,98 +53,98 @@ impl Set {
 
     fn blamed(&self, by: usize, directory: &Path) -> io::Result<BTreeSet<usize>> {
         let mut blamed = BTreeSet::new();
-        for place in self.roots.keys().filter(|place| **place != by) {
-            blamed.extend((self.pending_changes(by, directory, *place)? != [0; 12]).then_some(*place));
+        for position in self.roots.keys().filter(|position| **position != by) {
+            blamed.extend((self.pending_changes(by, directory, *position)? != [0; 12]).then_some(*position));
         }
         Ok(blamed)
     }
 
     /// Like [`Self::blamed`], but recursive.
     fn blamed_within(&self, by: usize, directory: PathBuf) -> io::Result<BTreeSet<usize>> {
-        let (mut blamed, mut open) = (self.blamed(by, &directory)?, vec![directory]);
-        while let Some(directory) = open.pop() {
+        let (mut blamed, mut pending) = (self.blamed(by, &directory)?, vec![directory]);
+        while let Some(directory) = pending.pop() {
             for entry in fs::read_dir(self.roots[&by].join(&directory))? {
                 let entry = entry?;
                 let path = directory.join(entry.file_name());
                 blamed.extend(self.blamed(by, &path)?);
-                open.extend(entry.file_type()?.is_dir().then_some(path));
+                pending.extend(entry.file_type()?.is_dir().then_some(path));
             }
         }
         Ok(blamed)
     }
 
-    fn subdirectories(&self, place: usize, directory: &Path) -> io::Result<BTreeSet<OsString>> {
+    fn subdirectories(&self, position: usize, directory: &Path) -> io::Result<BTreeSet<OsString>> {
         let mut names = BTreeSet::new();
-        for entry in fs::read_dir(self.roots[&place].join(directory))? {
+        for entry in fs::read_dir(self.roots[&position].join(directory))? {
             let entry = entry?;
-            let is_own =
+            let is_internal =
                 directory == Path::new(".") && entry.file_name().to_string_lossy().starts_with(INTERNAL_PREFIX);
-            names.extend((entry.file_type()?.is_dir() && !is_own).then(|| entry.file_name()));
+            names.extend((entry.file_type()?.is_dir() && !is_internal).then(|| entry.file_name()));
         }
         Ok(names)
     }
 
     /// The directories to compare: those changed on this brick, and the parents of those with pending heals.
     fn candidates(&self, since: i64) -> BTreeSet<PathBuf> {
-        let (mut open, mut found) = (vec![(PathBuf::from("."), BTreeSet::new())], BTreeSet::new());
+        let (mut pending, mut found) = (vec![(PathBuf::from("."), BTreeSet::new())], BTreeSet::new());
         // Clients may delete directories during the walk.
-        while let Some((directory, above)) = open.pop() {
+        while let Some((directory, parent_blamed)) = pending.pop() {
             let Ok(metadata) = fs::symlink_metadata(self.roots[&self.own].join(&directory)) else { continue };
             let blamed = self.blamed(self.own, &directory).unwrap_or_default();
-            found.extend(parent(&directory).filter(|_| !blamed.is_subset(&above)));
+            found.extend(parent(&directory).filter(|_| !blamed.is_subset(&parent_blamed)));
             // A directory with two links has no subdirectories, so its files need not be listed.
             if metadata.nlink() != 2 {
                 let names = self.subdirectories(self.own, &directory).unwrap_or_default();
-                open.extend(names.into_iter().map(|name| (directory.join(name), blamed.clone())));
+                pending.extend(names.into_iter().map(|name| (directory.join(name), blamed.clone())));
             }
             found.extend((metadata.ctime() >= since).then_some(directory));
         }
         found
     }
 
-    /// Whether the brick at `place` can be healed from any other in this directory without data loss. GlusterFS removes
-    /// its extra entries without checking them for pending heals.
-    fn may_be_blamed(&self, place: usize, directory: &Path, listed: &Listed) -> io::Result<bool> {
-        let more = listed[&place].iter().filter(|name| listed.values().any(|names| !names.contains(*name)));
-        for name in more {
+    /// Whether the brick at `position` can be healed from any other in this directory without data loss. GlusterFS
+    /// removes its extra entries without checking them for pending heals.
+    fn may_be_blamed(&self, position: usize, directory: &Path, listed: &Listed) -> io::Result<bool> {
+        let extra = listed[&position].iter().filter(|name| listed.values().any(|names| !names.contains(*name)));
+        for name in extra {
             // With two bricks, one accepts writes alone, so it could receive the only copy of a file before the heal.
-            if listed.len() == 2 || !self.blamed_within(place, directory.join(name))?.is_empty() {
+            if listed.len() == 2 || !self.blamed_within(position, directory.join(name))?.is_empty() {
                 return Ok(false);
             }
         }
-        Ok(self.blamed(place, directory)?.is_empty())
+        Ok(self.blamed(position, directory)?.is_empty())
     }
 
-    fn deviations_in(&self, directory: &Path, listed: &Listed, place: usize) -> io::Result<Vec<Deviation>> {
-        let (own_names, peer_names, mut deviations) = (&listed[&self.own], &listed[&place], Vec::new());
-        let noted = self.pending_changes(self.own, directory, place)?;
+    fn deviations_in(&self, directory: &Path, listed: &Listed, position: usize) -> io::Result<Vec<Deviation>> {
+        let (own_names, peer_names, mut deviations) = (&listed[&self.own], &listed[&position], Vec::new());
+        let pending = self.pending_changes(self.own, directory, position)?;
         // Self-heal already checks all entries of a directory with a pending data change.
-        for name in own_names.symmetric_difference(peer_names).filter(|_| noted[..4] == [0; 4]) {
+        for name in own_names.symmetric_difference(peer_names).filter(|_| pending[..4] == [0; 4]) {
             let agreeing = listed.values().filter(|names| names.contains(name) == own_names.contains(name)).count();
             let path = directory.join(name);
             // A missing directory counts only if this brick has pending heals in it that self-heal cannot reach.
             if (listed.len() == 2 || agreeing * 2 > listed.len())
                 && (peer_names.contains(name)
-                    || (noted == [0; 12] && self.blamed_within(self.own, path.clone())?.contains(&place)))
+                    || (pending == [0; 12] && self.blamed_within(self.own, path.clone())?.contains(&position)))
             {
-                deviations.push((place, path));
+                deviations.push((position, path));
             }
         }
-        Ok(if deviations.is_empty() || self.may_be_blamed(place, directory, listed)? { deviations } else { vec![] })
+        Ok(if deviations.is_empty() || self.may_be_blamed(position, directory, listed)? { deviations } else { vec![] })
     }
 
     fn deviations(&self, mut directories: BTreeSet<PathBuf>) -> BTreeSet<Deviation> {
         let mut deviations = BTreeSet::new();
         while let Some(directory) = directories.pop_last() {
-            let listed = self.roots.keys().map(|place| Ok((*place, self.subdirectories(*place, &directory)?)));
+            let listed = self.roots.keys().map(|position| Ok((*position, self.subdirectories(*position, &directory)?)));
             match listed.collect::<io::Result<Listed>>() {
                 // An unreadable brick is not blamed.
                 Ok(listed) => {
                     deviations.extend(
-                        listed.keys().flat_map(|place| self.deviations_in(&directory, &listed, *place)).flatten(),
+                        listed.keys().flat_map(|position| self.deviations_in(&directory, &listed, *position)).flatten(),
                     );
                 }
-                // A brick lacks it.
+                // A brick lacks the directory, so compare its parent.
                 Err(_) => directories.extend(parent(&directory)),
             }
         }
@@ -179,31 +179,33 @@ pub(super) fn watch(data: &Path) {
     }
 }
 
-/// `since`: directories that have not changed after this time are already compared.
+/// Directories that have not changed after `since` are already compared.
 fn compare_while_due(since: &mut i64) -> Result<(), String> {
     let config = read_config(BRICK_DIR).map_err(|e| e.to_string())?;
-    let places: Vec<_> = config.peers().into_iter().chain(config.place()).collect();
+    let positions: Vec<_> = config.peers().into_iter().chain(config.place()).collect();
     let (own, data) = (config.place().ok_or("this host has no brick")?, config.directory.join(DATA));
 
     let point = |name: &str| Path::new(MOUNT_POINTS).join(name);
-    let mount = |place: &usize| Ok((*place, TemporaryMount::of_brick(*place, &point(&subvolume(*place)))?));
-    let others = places.iter().filter(|place| **place != own).map(mount).collect::<Result<Vec<_>, String>>()?;
-    others.iter().try_for_each(|(place, brick)| brick.wait_for(&[subvolume(*place)]))?;
-    let roots = others.iter().map(|(place, brick)| (*place, brick.point.clone())).chain([(own, data.clone())]);
+    let mount = |position: &usize| Ok((*position, TemporaryMount::of_brick(*position, &point(&subvolume(*position)))?));
+    let others =
+        positions.iter().filter(|position| **position != own).map(mount).collect::<Result<Vec<_>, String>>()?;
+    others.iter().try_for_each(|(position, brick)| brick.wait_for(&[subvolume(*position)]))?;
+    let roots = others.iter().map(|(position, brick)| (*position, brick.point.clone())).chain([(own, data.clone())]);
     let set = Set { own, roots: roots.collect() };
 
     let (mut from, mut before) = (*since, BTreeSet::<Deviation>::new());
     while is_due(&data, from) || !before.is_empty() {
-        let (begun, started) = (now(), clock::now());
+        let (round_start_s, started) = (now(), clock::now());
         let mut directories = set.candidates(from);
         directories.extend(before.iter().filter_map(|(_, path)| parent(path)));
         let deviations = set.deviations(directories);
-        others.iter().try_for_each(|(place, brick)| brick.reaches(&[subvolume(*place)]))?;
-        // A tenth of the time at most.
+        others.iter().try_for_each(|(position, brick)| brick.reaches(&[subvolume(*position)]))?;
+        // Use at most a tenth of the time.
         let pause = COMPARE_INTERVAL.max(clock::now().saturating_sub(started) * 9);
-        let lasting = deviations.intersection(&before).filter_map(|(place, path)| Some((*place, parent(path)?)));
-        blame(&lasting.collect(), &places, &point("set"))?;
-        (from, before) = (begun, deviations.difference(&before).cloned().collect());
+        let persistent =
+            deviations.intersection(&before).filter_map(|(position, path)| Some((*position, parent(path)?)));
+        blame(&persistent.collect(), &positions, &point("set"))?;
+        (from, before) = (round_start_s, deviations.difference(&before).cloned().collect());
         if before.is_empty() {
             *since = from;
         }
@@ -212,15 +214,15 @@ fn compare_while_due(since: &mut i64) -> Result<(), String> {
     Ok(())
 }
 
-/// `deviations`: bricks, each with a directory that needs a full entry heal.
-fn blame(deviations: &BTreeSet<(usize, PathBuf)>, places: &[usize], point: &Path) -> Result<(), String> {
+/// Blames each brick for its directory, which starts a full entry heal.
+fn blame(deviations: &BTreeSet<(usize, PathBuf)>, positions: &[usize], point: &Path) -> Result<(), String> {
     if deviations.is_empty() {
         return Ok(());
     }
     let set = TemporaryMount::of_set(point)?;
-    set.wait_for(&places.iter().copied().map(subvolume).collect::<Vec<_>>())?;
-    for (place, directory) in deviations {
-        let brick = subvolume(*place);
+    set.wait_for(&positions.iter().copied().map(subvolume).collect::<Vec<_>>())?;
+    for (position, directory) in deviations {
+        let brick = subvolume(*position);
         match set.blame(&brick, directory) {
             Ok(()) => tracing::info!(brick, ?directory, "subdirectories differ between the bricks; healing them"),
             Err(error) => {
@@ -237,7 +239,7 @@ mod tests {
 
     use super::*;
 
-    /// Name, the bricks that have `p/d/e/file`, blame as (by, path, blamed), and the deviations that brick 0 finds.
+    /// Name, which bricks have `p/d/e/file`, blame as (by, path, blamed), and the deviations that brick 0 finds.
     type Case = (&'static str, &'static [bool], &'static [(usize, &'static str, usize)], &'static [usize]);
 
     const CASES: &[Case] = &[
@@ -259,26 +261,27 @@ mod tests {
     ];
 
     fn set(root: &Path, has: &[bool]) -> Set {
-        let roots: BTreeMap<_, _> = (0..has.len()).map(|place| (place, root.join(place.to_string()))).collect();
-        for (top, has) in roots.values().zip(has) {
-            fs::create_dir_all(top.join(if *has { "p/d/e" } else { "p" })).unwrap();
+        let roots: BTreeMap<_, _> =
+            (0..has.len()).map(|position| (position, root.join(position.to_string()))).collect();
+        for (brick_root, has) in roots.values().zip(has) {
+            fs::create_dir_all(brick_root.join(if *has { "p/d/e" } else { "p" })).unwrap();
             if *has {
-                fs::write(top.join("p/d/e/file"), "").unwrap();
+                fs::write(brick_root.join("p/d/e/file"), "").unwrap();
             }
         }
         fs::create_dir(roots[&1].join(".glusterfs-anonymous-inode")).unwrap();
         Set { own: 0, roots }
     }
 
-    fn note(set: &Set, (by, directory, place): (usize, &str, usize), changes: [u8; 12]) {
-        let name = format!("trusted.afr.{}", subvolume(place));
+    fn note(set: &Set, (by, directory, position): (usize, &str, usize), changes: [u8; 12]) {
+        let name = format!("trusted.afr.{}", subvolume(position));
         setxattr(set.roots[&by].join(directory), name, &changes, XattrFlags::empty()).unwrap();
     }
 
     const ENTRY: [u8; 12] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1];
 
     #[test]
-    fn a_brick_is_blamed_only_where_it_has_nothing_that_the_others_lack() {
+    fn a_deviating_brick_is_blamed_only_if_it_has_no_unreplicated_data() {
         if !without_lab::is_privileged() {
             return;
         }
@@ -286,13 +289,13 @@ mod tests {
             let root = tempfile::tempdir().unwrap();
             let set = set(root.path(), has);
             blames.iter().for_each(|blame| note(&set, *blame, ENTRY));
-            let expected = expected.iter().map(|place| (*place, PathBuf::from("./p/d"))).collect();
+            let expected = expected.iter().map(|position| (*position, PathBuf::from("./p/d"))).collect();
             assert_eq!(set.deviations(set.candidates(0)), expected, "{name}");
         }
     }
 
     #[test]
-    fn a_sole_copy_prevents_blame_for_its_whole_directory() {
+    fn an_unreplicated_entry_prevents_blame_for_its_parent_directory() {
         if !without_lab::is_privileged() {
             return;
         }

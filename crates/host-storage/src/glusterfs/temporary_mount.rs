@@ -35,19 +35,19 @@ impl TemporaryMount {
     }
 
     /// Mounts a single brick of the set, read-only.
-    pub fn of_brick(place: usize, point: &Path) -> Result<Self, String> {
-        Self::mount(&alone(place), &UNCACHED_READ_ONLY, point)
+    pub fn of_brick(position: usize, point: &Path) -> Result<Self, String> {
+        Self::mount(&alone(position), &UNCACHED_READ_ONLY, point)
     }
 
     fn mount(volfile: &str, options: &[&str], point: &Path) -> Result<Self, String> {
         // A killed process may have left it mounted.
         let _ = umount2(point, MntFlags::MNT_DETACH);
         DirBuilder::new().recursive(true).mode(0o700).create(point).map_err(|e| e.to_string())?;
-        let (volfile, at) = (format!("--volfile={BRICK_DIR}/{volfile}"), point.to_string_lossy());
-        let always = ["--no-daemon", "--log-file=-", "--log-level=ERROR", &volfile];
-        let words = [&program::command_line(&[CLIENT_PROGRAM])[..], &always, options, &[&at]].concat();
+        let (volfile, mount_point) = (format!("--volfile={BRICK_DIR}/{volfile}"), point.to_string_lossy());
+        let common = ["--no-daemon", "--log-file=-", "--log-level=ERROR", &volfile];
+        let argv = [&program::command_line(&[CLIENT_PROGRAM])[..], &common, options, &[&mount_point]].concat();
         let client =
-            Running::start(words[0], &words[1..], &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
+            Running::start(argv[0], &argv[1..], &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
         Ok(Self { point: point.to_owned(), client: Some(client) })
     }
 
@@ -60,7 +60,7 @@ impl TemporaryMount {
         Retry::new(CONNECT_TIMEOUT, Duration::from_millis(200)).until_ok(|| self.reaches(subvolumes))
     }
 
-    /// Makes the connected bricks, however few, record that all entries of a directory must be healed on `subvolume`.
+    /// Makes the connected bricks record, even without quorum, that `subvolume` needs a full entry heal of a directory.
     pub fn blame(&self, subvolume: &str, directory: &Path) -> io::Result<()> {
         Ok(lsetxattr(self.point.join(directory), "trusted.replace-brick", subvolume.as_bytes(), XattrFlags::empty())?)
     }

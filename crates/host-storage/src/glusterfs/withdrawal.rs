@@ -1,5 +1,5 @@
-//! Keeps a brick stopped while it stalls or its network is impaired. Every write waits for all connected bricks, so one that
-//! responds slowly, or reconnects repeatedly, stalls the clients on all hosts.
+//! Keeps a brick stopped while it stalls or its network is impaired. Every write waits for all connected bricks, so one
+//! that responds slowly, or reconnects repeatedly, stalls the clients on all hosts.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -17,7 +17,7 @@ use crate::read_config;
 
 const MARKER: &str = "/run/quorate-brick/withdrawn.json";
 const INTERVAL: Duration = Duration::from_secs(1);
-/// The marker outlasts a slow response from the agents, but stopped agents or a stopped watcher do not keep the brick down.
+/// Outlasts a slow response from the agents, but expires so that a stopped agent or watcher cannot keep the brick down.
 const MARKER_LIFETIME: Duration = Duration::from_secs(10);
 /// A stalling brick first reports that to its peers, so that two of them do not withdraw together.
 const ANNOUNCEMENT_PERIOD: Duration = Duration::from_secs(6);
@@ -54,7 +54,7 @@ pub(super) fn watch() {
 
 fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
     let Ok(watch) = read_config(BRICK_DIR) else { return Ok(()) };
-    let peers = || watch.peers().into_iter().filter_map(|place| watch.addresses.get(place).copied()).collect();
+    let peers = || watch.peers().into_iter().filter_map(|position| watch.addresses.get(position).copied()).collect();
     let Some(report) = network_quality::own_link_report(&watch.host, peers) else { return Ok(()) };
     let impaired = report.own_impairment().map(|it| Note::new("brick-withdrawn").with_note("fault", &it.note()));
     if impaired.is_none() && stalling_for.is_none() {
@@ -77,8 +77,8 @@ fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
 /// Whether all other bricks of the set serve and have every write of this one, and at least two of them store data.
 fn is_dispensable(watch: &Watch, serving: &BTreeSet<String>, blamed: &BTreeSet<usize>) -> bool {
     let peers = watch.peers();
-    peers.iter().filter(|place| !watch.arbiters.contains(place)).count() >= 2
-        && peers.iter().all(|place| !blamed.contains(place))
+    peers.iter().filter(|position| !watch.arbiters.contains(position)).count() >= 2
+        && peers.iter().all(|position| !blamed.contains(position))
         && watch.hosts(&peers).iter().all(|host| serving.contains(host))
 }
 

@@ -1,4 +1,4 @@
-//! Checks an export before a host mounts it (R517-7).
+//! Checks an NFS export before a host mounts it (R517-7).
 //!
 //! The check runs in a separate process and mount namespace, so it can be killed if the server hangs, and never leaves
 //! a mount behind.
@@ -23,34 +23,36 @@ use crate::mount_watcher::PROBE_FILE_PREFIX;
 const CHECK_TIMEOUT: Duration = Duration::from_secs(25);
 /// Exists on every host. The mount that covers it is private to the namespace.
 const MOUNT_POINT: &str = "/tmp";
-/// Fails within seconds, and sees the partner's writes at once.
+/// Fail within seconds, and disable caching so that the partner's writes are visible at once.
 const CHECK_OPTIONS: [&str; 5] = ["soft", "timeo=50", "retrans=1", "noac", "lookupcache=none"];
 /// Followed by the host's name.
 const FILE_PREFIX: &str = ".quorate.check-";
-/// How long to wait for the partner, whose check starts at the same time.
+/// How long to wait for the partner: the other host that runs the lock check at the same time.
 const PARTNER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Skips an export that is already configured: `status` reports a later failure, which must not block other work.
-pub fn check_unless_mounted(examination: &ExportCheck) -> Option<ExportCheckResult> {
-    if json_file::read::<Export>(Path::new(CONFIGURATION)).as_ref() == Some(&examination.export) {
+pub fn check_unless_mounted(check: &ExportCheck) -> Option<ExportCheckResult> {
+    if json_file::read::<Export>(Path::new(CONFIGURATION)).as_ref() == Some(&check.export) {
         return None;
     }
-    let program = format!("/proc/{}/exe", std::process::id());
-    let request = serde_json::to_string(examination).unwrap_or_default();
-    let note = |code: &str| Note::new(code).with("export", examination.export.source());
-    let begun = Instant::now();
-    Some(match command::run(&program, &["storage", "examine", &request], CHECK_TIMEOUT) {
+    let binary = format!("/proc/{}/exe", std::process::id());
+    let request = serde_json::to_string(check).unwrap_or_default();
+    let note = |code: &str| Note::new(code).with("export", check.export.source());
+    let started = Instant::now();
+    Some(match command::run(&binary, &["storage", "examine", &request], CHECK_TIMEOUT) {
         Ok(output) => serde_json::from_str(&output.stdout)
             .unwrap_or_else(|_| Err(note("export-not-mounted").with("error", sanitize_line(&output.stderr)))),
-        Err(_) if begun.elapsed() >= CHECK_TIMEOUT => Err(note("export-late").with("seconds", CHECK_TIMEOUT.as_secs())),
+        Err(_) if started.elapsed() >= CHECK_TIMEOUT => {
+            Err(note("export-late").with("seconds", CHECK_TIMEOUT.as_secs()))
+        }
         Err(error) => Err(error.note()),
     })
 }
 
-/// The entry point of the check's process. Takes an [`Examination`] and returns [`Examined`], both as JSON.
+/// The entry point of the check's process. Takes an [`ExportCheck`] and returns an [`ExportCheckResult`], both as JSON.
 pub fn answer(request: &str) -> Result<String, Error> {
-    let examination = serde_json::from_str(request).map_err(|error| Error::Damaged(error.to_string()))?;
-    Ok(serde_json::to_string(&run_checks(&examination)).unwrap_or_default())
+    let check = serde_json::from_str(request).map_err(|error| Error::Damaged(error.to_string()))?;
+    Ok(serde_json::to_string(&run_checks(&check)).unwrap_or_default())
 }
 
 fn run_checks(ExportCheck { export, host, partner }: &ExportCheck) -> ExportCheckResult {
@@ -58,12 +60,12 @@ fn run_checks(ExportCheck { export, host, partner }: &ExportCheck) -> ExportChec
     unshare(CloneFlags::CLONE_NEWNS)
         .and_then(|()| mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none))
         .map_err(|error| Note::new("export-not-mounted").with("export", export.source()).with("error", error.desc()))?;
-    let place = Path::new(MOUNT_POINT);
+    let mount_point = Path::new(MOUNT_POINT);
     let locking = !export.needs_statd() || systemd::unit(STATD).active == "active";
     let options = [&CHECK_OPTIONS[..], if locking { &[] } else { &["nolock"] }].concat();
-    let version = attach(export, place, &options).map_err(|refusal| with_other_version(export, refusal))?;
+    let version = attach(export, mount_point, &options).map_err(|refusal| with_other_version(export, refusal))?;
 
-    let own = place.join(format!("{FILE_PREFIX}{host}"));
+    let own = mount_point.join(format!("{FILE_PREFIX}{host}"));
     let unwritable = |error: io::Error| {
         Note::new("export-unwritable").with("export", export.source()).with("error", sanitize_line(&error.to_string()))
     };
@@ -71,16 +73,17 @@ fn run_checks(ExportCheck { export, host, partner }: &ExportCheck) -> ExportChec
     let _ = fs::remove_file(&own);
     let file = File::options().write(true).create_new(true).mode(0o600).open(&own).map_err(unwritable)?;
     // A partner that has already mounted the export does not run the check.
-    let partner = partner.as_ref().filter(|partner| !place.join(format!("{PROBE_FILE_PREFIX}{partner}")).exists());
+    let partner =
+        partner.as_ref().filter(|partner| !mount_point.join(format!("{PROBE_FILE_PREFIX}{partner}")).exists());
     let found = file.write_all_at(b"\n", 0).and_then(|()| file.sync_data()).map(|()| ExportFacts {
         version,
         root_stays: is_root_unsquashed(&file),
-        round_trip_us: round_trip_us(place),
-        disk: disk::usage_of_mount(place).unwrap_or_default(),
+        round_trip_us: round_trip_us(mount_point),
+        disk: disk::usage_of_mount(mount_point).unwrap_or_default(),
         locks: match locking {
             true => locks::check(
                 &file,
-                partner.map(|it| place.join(format!("{FILE_PREFIX}{it}"))).as_deref(),
+                partner.map(|it| mount_point.join(format!("{FILE_PREFIX}{it}"))).as_deref(),
                 PARTNER_TIMEOUT,
             ),
             false => Locks::Untried,
@@ -95,8 +98,8 @@ fn run_checks(ExportCheck { export, host, partner }: &ExportCheck) -> ExportChec
 fn with_other_version(export: &Export, refusal: Note) -> Note {
     let (version, options): (_, &[&str]) = if export.needs_statd() { ("4", &[]) } else { ("3", &["nolock"]) };
     let other = Export { version: version.to_owned(), ..export.clone() };
-    let worth_it = [code::EXPORT_VERSION, code::EXPORT_DENIED].contains(&refusal.code.as_str());
-    if worth_it && attach(&other, Path::new(MOUNT_POINT), &[&CHECK_OPTIONS[..], options].concat()).is_ok() {
+    let may_help = [code::EXPORT_VERSION, code::EXPORT_DENIED].contains(&refusal.code.as_str());
+    if may_help && attach(&other, Path::new(MOUNT_POINT), &[&CHECK_OPTIONS[..], options].concat()).is_ok() {
         let note = Note::new("export-other-version").with("export", export.source());
         return note.with("version", &export.version).with("other", version);
     }
@@ -105,17 +108,17 @@ fn with_other_version(export: &Export, refusal: Note) -> Note {
 
 fn is_root_unsquashed(file: &File) -> bool {
     let owner = || file.metadata().ok().map(|metadata| metadata.uid());
-    let stays = owner() == Some(0) && fchown(file, Some(1), None).is_ok() && owner() == Some(1);
+    let is_unsquashed = owner() == Some(0) && fchown(file, Some(1), None).is_ok() && owner() == Some(1);
     let _ = fchown(file, Some(0), None);
-    stays
+    is_unsquashed
 }
 
-/// NFS clients never answer this call from their cache.
-fn round_trip_us(place: &Path) -> u64 {
+/// Times `statfs`, which NFS clients never answer from their cache.
+fn round_trip_us(mount_point: &Path) -> u64 {
     let once = |_| {
-        let begun = Instant::now();
-        disk::usage_of_mount(place);
-        u64::try_from(begun.elapsed().as_micros()).unwrap_or(u64::MAX)
+        let started = Instant::now();
+        disk::usage_of_mount(mount_point);
+        u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX)
     };
     (0..5).map(once).min().unwrap_or_default()
 }

@@ -1,5 +1,5 @@
-//! Checks that NFS locks are exclusive across hosts. Some servers grant every lock, and those with several heads may
-//! keep separate locks on each.
+//! Checks that NFS locks are exclusive across hosts. Some servers grant every lock, and clustered servers may keep
+//! separate locks on each node.
 //!
 //! Two hosts run the check at the same time, and communicate only through files. Each locks its own file, increments a
 //! counter in it, and tries to lock the other's. Getting that lock proves nothing, because the file may be a leftover.
@@ -35,11 +35,11 @@ impl LockState {
 
     fn read(path: &Path) -> Option<Self> {
         let text = fs::read_to_string(path).ok()?;
-        let mut words = text.split_whitespace();
+        let mut fields = text.split_whitespace();
         Some(Self {
-            run: words.next()?.parse().ok()?,
-            count: words.next()?.parse().ok()?,
-            done: words.next()?.parse().ok()?,
+            run: fields.next()?.parse().ok()?,
+            count: fields.next()?.parse().ok()?,
+            done: fields.next()?.parse().ok()?,
         })
     }
 }
@@ -54,19 +54,23 @@ pub(super) fn check(own: &File, partner: Option<&Path>, timeout: Duration) -> Lo
 fn check_with_partner(own: &File, partner: &Path, timeout: Duration) -> Locks {
     let (retry, run) = (Retry::new(timeout, POLL_INTERVAL), host_system::clock::now_ms());
     let mut found = None;
-    // The partner's state when this host acquired its lock.
-    let mut had: Option<LockState> = None;
+    // The partner's state when this host acquired the partner's lock.
+    let mut at_acquisition: Option<LockState> = None;
     for count in 0.. {
         let partner_state = LockState::read(partner);
         // Wait for the partner's first write: before that it may not hold its lock yet, and would fail to get it.
         if let (None, Some(partner_state)) = (&found, partner_state) {
-            if let Some(had) = had.filter(|had| had.run == partner_state.run) {
-                // The next write may have been its last.
-                found = (partner_state.count > had.count + 1).then_some(Locks::Doubled);
+            if let Some(at_acquisition) =
+                at_acquisition.filter(|at_acquisition| at_acquisition.run == partner_state.run)
+            {
+                // Require two more writes, because the next one may have been the partner's last.
+                found = (partner_state.count > at_acquisition.count + 1).then_some(Locks::Doubled);
             } else {
                 match File::options().write(true).open(partner).map(|file| file.try_lock()) {
                     Ok(Err(TryLockError::WouldBlock)) => found = Some(Locks::Exclusive),
-                    Ok(Ok(())) => had = LockState::read(partner).filter(|now| now.run == partner_state.run),
+                    Ok(Ok(())) => {
+                        at_acquisition = LockState::read(partner).filter(|current| current.run == partner_state.run)
+                    }
                     Ok(Err(TryLockError::Error(_))) | Err(_) => {}
                 }
             }

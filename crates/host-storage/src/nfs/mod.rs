@@ -17,7 +17,7 @@ use nix::mount::MsFlags;
 use wire::storage::nfs::Export;
 use wire::{Note, code};
 
-/// The kernel would try for minutes.
+/// The kernel would retry for minutes.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The server's reachable address, and this host's source address for it.
@@ -44,29 +44,29 @@ fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
 }
 
 /// Mounts the export with `extra` appended to its options. Returns the negotiated version.
-fn attach(export: &Export, at: &Path, extra: &[&str]) -> Result<String, Note> {
+fn attach(export: &Export, mount_point: &Path, extra: &[&str]) -> Result<String, Note> {
     let addresses = reach(export)?;
     let versions = if export.version == "4" { &["4.2", "4.1", "4.0"][..] } else { &[export.version.as_str()] };
     let (source, flags) = (export.source(), MsFlags::MS_NODEV | MsFlags::MS_NOSUID);
-    let mut refused = Errno::EPROTONOSUPPORT;
+    let mut last_error = Errno::EPROTONOSUPPORT;
     for version in versions {
         let options = options(export, version, addresses, extra);
-        match nix::mount::mount(Some(source.as_str()), at, Some("nfs"), flags, Some(options.as_str())) {
+        match nix::mount::mount(Some(source.as_str()), mount_point, Some("nfs"), flags, Some(options.as_str())) {
             Ok(()) => return Ok((*version).to_owned()),
-            Err(error) => refused = error,
+            Err(error) => last_error = error,
         }
         // Older kernels return `EINVAL` for an unknown minor version.
-        if ![Errno::EPROTONOSUPPORT, Errno::EINVAL].contains(&refused) {
+        if ![Errno::EPROTONOSUPPORT, Errno::EINVAL].contains(&last_error) {
             break;
         }
     }
-    Err(refusal(export, refused))
+    Err(refusal(export, last_error))
 }
 
-fn options(export: &Export, version: &str, (server, own): (IpAddr, IpAddr), extra: &[&str]) -> String {
+fn options(export: &Export, version: &str, (server, client): (IpAddr, IpAddr), extra: &[&str]) -> String {
     let tcp = if server.is_ipv6() { "tcp6" } else { "tcp" };
-    let of_version = if version == "3" { format!("mountproto={tcp}") } else { format!("clientaddr={own}") };
-    let basic = format!("vers={version},addr={server},proto={tcp},{of_version},hard");
+    let version_option = if version == "3" { format!("mountproto={tcp}") } else { format!("clientaddr={client}") };
+    let basic = format!("vers={version},addr={server},proto={tcp},{version_option},hard");
     let all = export.options.iter().map(String::as_str).chain(extra.iter().copied());
     all.fold(basic, |all, option| all + "," + option)
 }
@@ -92,19 +92,22 @@ mod tests {
 
     #[test]
     fn the_mount_options_match_those_of_mount_nfs() {
-        let of = |server: &str, version, own: &str| {
-            options(&export(server, &["noac"]), version, (server.parse().unwrap(), own.parse().unwrap()), &["soft"])
+        let options_for = |server: &str, version, client: &str| {
+            options(&export(server, &["noac"]), version, (server.parse().unwrap(), client.parse().unwrap()), &["soft"])
         };
         assert_eq!(
-            of("10.0.0.1", "4.1", "10.0.0.2"),
+            options_for("10.0.0.1", "4.1", "10.0.0.2"),
             "vers=4.1,addr=10.0.0.1,proto=tcp,clientaddr=10.0.0.2,hard,noac,soft"
         );
-        assert_eq!(of("fd00::1", "3", "fd00::2"), "vers=3,addr=fd00::1,proto=tcp6,mountproto=tcp6,hard,noac,soft");
+        assert_eq!(
+            options_for("fd00::1", "3", "fd00::2"),
+            "vers=3,addr=fd00::1,proto=tcp6,mountproto=tcp6,hard,noac,soft"
+        );
         assert_eq!(export("fd00::1", &[]).source(), "[fd00::1]:/data");
     }
 
     #[test]
-    fn a_server_is_reached_at_the_port_of_the_options() {
+    fn the_server_is_contacted_at_the_port_option() {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         // Only Quorate's resolver knows this name without an NSS module.
         let export = export("nas.localhost", &[&format!("port={}", listener.local_addr().unwrap().port())]);

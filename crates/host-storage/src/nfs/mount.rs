@@ -1,6 +1,6 @@
 //! The process of the NFS mount's unit. It mounts the export as soon as possible, and again after any unmount.
 //!
-//! It is a hard mount, so writes wait for an unreachable server and are not lost. This module never accesses it.
+//! It is a hard mount, so writes wait for an unreachable server and are not lost. This module never accesses the mount.
 
 use std::fs;
 use std::path::Path;
@@ -25,10 +25,10 @@ pub fn maintain(path: &Path) -> Result<(), Error> {
     let mut last = Attempt { source: export.source(), point: None, failure: None };
     loop {
         if shared_mount::mount_point().is_none() {
-            let made = mount_point::create(path).map_err(|error| error.note());
-            last.point = made.is_ok().then(|| mount_point::resolved(path));
+            let created = mount_point::create(path).map_err(|error| error.note());
+            last.point = created.is_ok().then(|| mount_point::resolved(path));
             publish(ATTEMPT_FILE, &last)?;
-            let failure = made.and_then(|()| super::attach(&export, path, &[])).err();
+            let failure = created.and_then(|()| super::attach(&export, path, &[])).err();
             if let Some(failure) = failure.as_ref().filter(|_| failure != last.failure) {
                 tracing::warn!("mount failed, retrying every second: {failure}");
             }

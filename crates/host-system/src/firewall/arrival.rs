@@ -1,5 +1,5 @@
-//! Firewalls of hosts with service networks. Rules often differ by interface, as with firewalld's zones, so each
-//! interface is evaluated with the traffic that arrives on it.
+//! Evaluates the firewall per ingress interface, for hosts with service networks. Rules often differ by interface, as
+//! with firewalld's zones.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -17,7 +17,7 @@ pub(super) struct Arrival<'i> {
     pub(super) subnet: IpNet,
 }
 
-/// The interfaces whose own address is among the sources of an opening. That of the cluster address comes first.
+/// The interfaces whose own address is a source of an opening. The interface with the cluster address comes first.
 pub(super) fn arrivals<'i>(interfaces: &'i [Interface], openings: &[FirewallRule]) -> Vec<Arrival<'i>> {
     let locate = |source: &IpAddr| {
         interfaces.iter().find_map(|interface| {
@@ -44,23 +44,25 @@ pub(super) fn evaluate_per_interface(
     if arrivals.len() < 2 {
         return super::evaluate_tables(tables, &own, openings);
     }
-    let (of_pods, of_hosts): (Vec<_>, Vec<_>) =
+    let (pod_openings, host_openings): (Vec<_>, Vec<_>) =
         openings.iter().cloned().partition(|it| matches!(it.what, Traffic::Pods(_) | Traffic::PodsToHost(_)));
-    let on = |arrival: &Arrival<'_>| {
+    let evaluate = |arrival: &Arrival<'_>| {
         let tables: Vec<_> = tables.iter().map(|table| arriving_on(table, arrival.interface)).collect();
-        let openings: Vec<_> = of_hosts.iter().filter(|it| concerns(it, arrival.subnet)).cloned().collect();
+        let openings: Vec<_> = host_openings.iter().filter(|it| concerns(it, arrival.subnet)).cloned().collect();
         super::evaluate_tables(&tables, &own, &openings)
     };
-    arrivals.iter().filter_map(on).chain(super::evaluate_tables(tables, &own, &of_pods)).reduce(|mut all, more| {
-        // If several firewalls block traffic, only the first is reported until it has been opened.
-        if more.frontend == all.frontend {
-            let new: Vec<_> = more.refused.into_iter().filter(|opening| !all.refused.contains(opening)).collect();
-            all.refused.extend(new);
-            all.place.chains.extend(more.place.chains);
-            all.place.forward_chains.extend(more.place.forward_chains);
-        }
-        all
-    })
+    arrivals.iter().filter_map(evaluate).chain(super::evaluate_tables(tables, &own, &pod_openings)).reduce(
+        |mut all, more| {
+            // If several firewalls block traffic, only the first is reported until it has been opened.
+            if more.frontend == all.frontend {
+                let new: Vec<_> = more.refused.into_iter().filter(|opening| !all.refused.contains(opening)).collect();
+                all.refused.extend(new);
+                all.place.chains.extend(more.place.chains);
+                all.place.forward_chains.extend(more.place.forward_chains);
+            }
+            all
+        },
+    )
 }
 
 /// The table with its interface conditions resolved, for packets from this interface or from the host itself.
@@ -70,18 +72,18 @@ fn arriving_on(table: &Table, interface: &str) -> Table {
     table
 }
 
-fn decide(test: &mut Condition, interface: &str) {
-    match test {
+fn decide(condition: &mut Condition, interface: &str) {
+    match condition {
         Condition::Not(inner) => decide(inner, interface),
         // Without names, the rule has an interface index, which is not resolved.
         Condition::Interface(names) if !names.is_empty() => {
-            let lists = |wanted: &str| {
+            let matches_name = |wanted: &str| {
                 names
                     .iter()
                     .any(|name| name.strip_suffix(['+', '*']).map_or(name == wanted, |it| wanted.starts_with(it)))
             };
             let is_local = Condition::Interface(vec!["lo".to_owned()]);
-            *test = match (lists(interface), lists("lo")) {
+            *condition = match (matches_name(interface), matches_name("lo")) {
                 (true, false) => Condition::Not(Box::new(is_local)),
                 (false, true) => is_local,
                 // A constant, because only the first packet of a connection is evaluated.
@@ -110,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trusted_interface_does_not_hide_a_closed_one() {
+    fn a_trusted_interface_does_not_hide_ports_blocked_on_another() {
         let interface =
             |name: &str, network| Interface { name: name.into(), addresses: vec![([10, 0, network, 1].into(), 24)] };
         let interfaces = [interface("bond0.7", 1), interface("eth0", 0)];
@@ -140,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn the_default_zone_keeps_its_rules_under_either_name() {
+    fn has_rule_matches_the_default_zone_by_name_or_as_none() {
         for (wanted_in, opened_in, is_kept) in [
             (None, None, true),
             (Some("public"), None, true),

@@ -1,7 +1,7 @@
 //! Forwarding for pods on a host where Docker has set the policy of iptables' FORWARD chain to DROP.
 //!
-//! The rules need not survive a reboot. Docker sets that policy only if it enables IP forwarding itself, and a node enables it
-//! earlier during boot.
+//! The rules need not survive a reboot. Docker sets that policy only if it enables IP forwarding itself, and a
+//! Kubernetes node enables it earlier during boot.
 
 use wire::{FirewallRule, Traffic};
 
@@ -12,7 +12,7 @@ use crate::command::{self, DEFAULT_TIMEOUT};
 
 /// The arguments of iptables for each rule. They are appended, so that network policies are evaluated first.
 pub fn rules(openings: &[FirewallRule]) -> Vec<String> {
-    let rule = |what| format!("-A FORWARD {what} -m comment --comment {MARK} -j ACCEPT");
+    let rule = |matcher| format!("-A FORWARD {matcher} -m comment --comment {MARK} -j ACCEPT");
     pod_rules::iptables(openings).into_iter().map(rule).collect()
 }
 
@@ -45,8 +45,8 @@ fn deletions() -> Vec<String> {
     // A host without iptables has no such rules.
     let listed =
         command::succeed("iptables", &["-w", "-S", "FORWARD"], DEFAULT_TIMEOUT).map(|it| it.stdout).unwrap_or_default();
-    let (listed, ending) = (listed.replace('"', ""), format!("--comment {MARK} -j ACCEPT"));
-    listed.lines().filter(|rule| rule.ends_with(&ending)).map(|rule| rule.replacen("-A", "-D", 1)).collect()
+    let (listed, suffix) = (listed.replace('"', ""), format!("--comment {MARK} -j ACCEPT"));
+    listed.lines().filter(|rule| rule.ends_with(&suffix)).map(|rule| rule.replacen("-A", "-D", 1)).collect()
 }
 
 fn iptables(arguments: &str) -> Result<(), Error> {

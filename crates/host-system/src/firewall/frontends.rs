@@ -39,7 +39,7 @@ impl Frontend {
         }
     }
 
-    /// The owner of the chain that refuses a packet.
+    /// The frontend that owns the chain that blocks a packet.
     pub fn refusing(table: &Table, chain: &str, packet: &Packet) -> Self {
         let has_docker = chain == "FORWARD" && table.chains.contains_key("DOCKER");
         match Self::of(table) {
@@ -59,12 +59,13 @@ impl Frontend {
     }
 }
 
-/// Changes both configurations of firewalld. A reload would drop VRRP and health checks for long enough to move a virtual IP.
+/// The commands that change firewalld's runtime and permanent configuration. A reload would drop VRRP and health checks
+/// for long enough to move a virtual IP.
 pub fn now_and_permanently(arguments: &str) -> [String; 2] {
     ["", " --permanent"].map(|scope| format!("firewall-cmd{scope} {}", arguments.trim_start()))
 }
 
-/// Where the rules for the openings must be added.
+/// The chains or zones to which accept rules must be added.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Place {
     /// The chains that block traffic, as (table, chain) in the syntax of `nft`.
@@ -74,7 +75,7 @@ pub struct Place {
     /// The zone and subnet of each service network's interface.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub service_zones: Vec<(Option<String>, IpNet)>,
-    /// The chains that refuse forwarded traffic.
+    /// The chains that block forwarded traffic.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub forward_chains: BTreeSet<(String, String)>,
     /// firewalld is older than 0.9, which introduced policies.
@@ -95,12 +96,12 @@ impl Place {
 pub fn insertions(openings: &[FirewallRule], place: &Place) -> Vec<String> {
     let mut rules = Vec::new();
     for (table, chain) in &place.forward_chains {
-        let insertion = |what| format!("insert rule {table} {chain} {what} accept comment \"{MARK}\"");
+        let insertion = |matcher| format!("insert rule {table} {chain} {matcher} accept comment \"{MARK}\"");
         rules.extend(pod_rules::nftables(openings).into_iter().map(insertion));
     }
     for (table, chain) in &place.chains {
         for opening in openings {
-            let what = match &opening.what {
+            let matcher = match &opening.what {
                 Traffic::Tcp(ports) => format!("tcp dport {{ {} }}", listed(ports, ", ")),
                 Traffic::Udp(ports) => format!("udp dport {{ {} }}", listed(ports, ", ")),
                 Traffic::Vrrp => format!("meta l4proto {VRRP}"),
@@ -116,7 +117,7 @@ pub fn insertions(openings: &[FirewallRule], place: &Place) -> Vec<String> {
                         format!("{family} saddr {{ {} }} ", listed(&from, ", "))
                     }
                 };
-                rules.push(format!("insert rule {table} {chain} {from}{what} accept comment \"{MARK}\""));
+                rules.push(format!("insert rule {table} {chain} {from}{matcher} accept comment \"{MARK}\""));
             }
         }
     }
@@ -125,14 +126,14 @@ pub fn insertions(openings: &[FirewallRule], place: &Place) -> Vec<String> {
 
 /// The ufw arguments for each rule. ufw persists a rule, and removes it given `delete` and the same arguments.
 pub fn ufw(openings: &[FirewallRule]) -> Vec<Vec<String>> {
-    let rule = |from: &str, what: &Traffic| match what {
+    let rule = |from: &str, traffic: &Traffic| match traffic {
         Traffic::Tcp(ports) => format!("allow proto tcp from {from} to any port {}", listed(ports, ",")),
         Traffic::Udp(ports) => format!("allow proto udp from {from} to any port {}", listed(ports, ",")),
         Traffic::Vrrp => format!("allow proto vrrp from {from}"),
         Traffic::PodsToHost(network) => format!("allow from {network}"),
         Traffic::IpInIp | Traffic::Pods(_) => String::new(),
     };
-    let lines = each_source(openings, |from, what| rule(&from.map_or("any".to_owned(), |a| a.to_string()), what));
+    let lines = each_source(openings, |from, traffic| rule(&from.map_or("any".to_owned(), |a| a.to_string()), traffic));
     let lines = lines.into_iter().filter(|line| !line.is_empty()).chain(pod_rules::ufw(openings));
     lines.map(|l| l.split(' ').map(str::to_owned).collect()).collect()
 }
@@ -155,14 +156,13 @@ pub fn has_rule(zones: &BTreeMap<Option<String>, Vec<String>>, zone: Option<&str
     same.any(|(_, rules)| rules.iter().any(|it| it == rule))
 }
 
-/// firewalld's rich rules.
 pub fn rich_rules(openings: &[FirewallRule]) -> Vec<String> {
-    let rules = each_source(openings, |from, what| {
+    let rules = each_source(openings, |from, traffic| {
         let from = from.map_or_else(String::new, |address| {
             let family = if address.is_ipv4() { "ipv4" } else { "ipv6" };
             format!("family=\"{family}\" source address=\"{address}\" ")
         });
-        let whats: Vec<String> = match what {
+        let matchers: Vec<String> = match traffic {
             Traffic::Tcp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"tcp\"")).collect(),
             Traffic::Udp(ports) => ports.iter().map(|p| format!("port port=\"{p}\" protocol=\"udp\"")).collect(),
             Traffic::Vrrp => vec!["protocol value=\"vrrp\"".to_owned()],
@@ -170,7 +170,7 @@ pub fn rich_rules(openings: &[FirewallRule]) -> Vec<String> {
             // A zone's rules cover neither forwarding nor the pods' interfaces.
             Traffic::Pods(_) | Traffic::PodsToHost(_) => vec![],
         };
-        whats.iter().map(|what| format!("rule {from}{what} accept")).collect::<Vec<_>>().join("\n")
+        matchers.iter().map(|matcher| format!("rule {from}{matcher} accept")).collect::<Vec<_>>().join("\n")
     });
     rules.iter().flat_map(|r| r.lines()).map(str::to_owned).collect()
 }
@@ -178,7 +178,7 @@ pub fn rich_rules(openings: &[FirewallRule]) -> Vec<String> {
 pub fn iptables(openings: &[FirewallRule]) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {
-        let what = match &opening.what {
+        let matcher = match &opening.what {
             Traffic::Tcp(ports) => format!("-p tcp -m multiport --dports {}", listed(ports, ",")),
             Traffic::Udp(ports) => format!("-p udp -m multiport --dports {}", listed(ports, ",")),
             Traffic::Vrrp => format!("-p {VRRP}"),
@@ -189,10 +189,11 @@ pub fn iptables(openings: &[FirewallRule]) -> Vec<String> {
         for from in by_family(&opening.from) {
             let program = if from.first().is_some_and(IpAddr::is_ipv6) { "ip6tables" } else { "iptables" };
             let from = if from.is_empty() { String::new() } else { format!("-s {} ", listed(&from, ",")) };
-            lines.push(format!("{program} -I INPUT {from}{what} -j ACCEPT"));
+            lines.push(format!("{program} -I INPUT {from}{matcher} -j ACCEPT"));
         }
     }
-    lines.extend(pod_rules::iptables(openings).iter().map(|what| format!("iptables -I FORWARD {what} -j ACCEPT")));
+    lines
+        .extend(pod_rules::iptables(openings).iter().map(|matcher| format!("iptables -I FORWARD {matcher} -j ACCEPT")));
     lines
 }
 

@@ -39,7 +39,7 @@ fn rule(text: &str) -> Rule {
             continue;
         }
         let mut value = || words.next().unwrap_or_default();
-        let test = match word {
+        let condition = match word {
             "-j" | "-g" => {
                 then = match value() {
                     "ACCEPT" => Action::Accept,
@@ -87,8 +87,8 @@ fn rule(text: &str) -> Rule {
                 Condition::Unknown
             }
         };
-        let has_own_negation = matches!(test, Condition::Port { .. } | Condition::Source { .. });
-        tests.push(if not && !has_own_negation { Condition::Not(Box::new(test)) } else { test });
+        let has_own_negation = matches!(condition, Condition::Port { .. } | Condition::Source { .. });
+        tests.push(if not && !has_own_negation { Condition::Not(Box::new(condition)) } else { condition });
         not = false;
     }
     Rule { tests, then }

@@ -40,7 +40,7 @@ impl AddedRules {
     }
 }
 
-/// Whether persistent rules can be added. They cannot if it is unknown what loads the rules.
+/// Whether persistent rules can be added. That requires a known file or frontend that loads them.
 pub(super) fn is_manageable(blocked: &Blocked) -> bool {
     match blocked.frontend {
         Frontend::Ufw | Frontend::Firewalld | Frontend::Docker => true,
@@ -63,10 +63,11 @@ fn blocking(openings: &[FirewallRule]) -> Option<Blocked> {
 pub fn observe(store: &Store, openings: &[FirewallRule]) -> Result<Difference, Error> {
     let opened: Option<AddedRules> = store.read(RECORD)?;
     let blocked = blocking(openings);
-    let lasts = |o: &AddedRules| o.frontend != Frontend::Nftables || holds_block(&o.rules_file(), MARKER, &block(o));
+    let is_persisted =
+        |o: &AddedRules| o.frontend != Frontend::Nftables || holds_block(&o.rules_file(), MARKER, &block(o));
     Ok(match (opened, blocked) {
         (None, None) => Difference::None,
-        (Some(opened), None) if opened.openings == openings && lasts(&opened) => Difference::None,
+        (Some(opened), None) if opened.openings == openings && is_persisted(&opened) => Difference::None,
         (None, Some(_)) => Difference::Missing,
         (Some(_), blocked) => Difference::Differs(vec![wire::Change {
             aspect: "refused".to_owned(),
@@ -87,7 +88,7 @@ pub fn apply(store: &Store, cluster: &str, openings: &[FirewallRule]) -> Result<
     ensure_manageable(openings)?;
     let mut blocked = blocking(openings);
     store.record_original(cluster, KEY, || Ok(OriginalState::Nothing))?;
-    // Docker often runs alongside another firewall, which is the one that gets recorded.
+    // Docker often runs alongside another firewall. Only that other firewall is recorded.
     if docker::open(openings)? {
         blocked = blocking(openings);
     }
@@ -100,12 +101,14 @@ pub fn apply(store: &Store, cluster: &str, openings: &[FirewallRule]) -> Result<
         (None, Some(before)) => (before.frontend, before.place.clone()),
         (None, None) => return Ok(()),
     };
-    let same = before.as_ref().filter(|b| b.frontend == frontend);
-    place.chains.extend(same.into_iter().flat_map(|b| b.place.chains.clone()));
-    place.forward_chains.extend(same.into_iter().flat_map(|b| b.place.forward_chains.clone()));
+    let same_frontend = before.as_ref().filter(|b| b.frontend == frontend);
+    place.chains.extend(same_frontend.into_iter().flat_map(|b| b.place.chains.clone()));
+    place.forward_chains.extend(same_frontend.into_iter().flat_map(|b| b.place.forward_chains.clone()));
     place.lacks_policies = frontend == Frontend::Firewalld && policies::are_missing(openings);
     let file = if frontend == Frontend::Nftables { nftables_file::path() } else { None };
-    let file = file.or_else(|| same.map(AddedRules::rules_file)).filter(|file| *file != nftables_file::default_path());
+    let file = file
+        .or_else(|| same_frontend.map(AddedRules::rules_file))
+        .filter(|file| *file != nftables_file::default_path());
     let opened = AddedRules { frontend, openings: openings.to_vec(), place, file };
     // Recorded before the first change. Removing a recorded rule that was never added is harmless.
     store.write(RECORD, &opened)?;
@@ -127,7 +130,7 @@ pub fn apply(store: &Store, cluster: &str, openings: &[FirewallRule]) -> Result<
     if let Some(before) = &before {
         remove_stale_rules(before, Some(&opened))?;
     }
-    blocking(openings).map_or(Ok(()), |still| Err(blocked_error("firewall-still-refuses", &still)))
+    blocking(openings).map_or(Ok(()), |remaining| Err(blocked_error("firewall-still-refuses", &remaining)))
 }
 
 /// Removes the added rules, and returns whether there were any.
@@ -135,7 +138,7 @@ pub fn revert(store: &Store) -> Result<bool, Error> {
     let closed = docker::close()?;
     let Some(opened) = store.read::<AddedRules>(RECORD)? else { return Ok(closed) };
     remove_stale_rules(&opened, None)?;
-    // Without the record, nothing counts as open if the cluster file requests the openings again.
+    // Delete the record, so that the rules are added again if the cluster file requests them later.
     let record = store.root().join(RECORD);
     fs::remove_file(&record).map_err(Error::file("cannot remove", record))?;
     Ok(true)
@@ -218,10 +221,10 @@ fn deletion_commands(place: &Place) -> Vec<String> {
     let mark = format!("comment \"{MARK}\"");
     let mut deletions = Vec::new();
     for (table, chain) in place.all_chains() {
-        let words: Vec<&str> =
+        let args: Vec<&str> =
             ["--handle", "list", "chain"].into_iter().chain(table.split(' ')).chain([&**chain]).collect();
         // If the chain no longer exists, there is nothing to delete.
-        let listed = command::succeed("nft", &words, DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default();
+        let listed = command::succeed("nft", &args, DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default();
         for handle in listed.lines().filter(|l| l.contains(&mark)).filter_map(|l| l.rsplit_once("# handle ")) {
             deletions.push(format!("delete rule {table} {chain} handle {}", handle.1.trim()));
         }
@@ -234,9 +237,9 @@ fn nft(changes: &[String]) -> Result<(), Error> {
     command::succeed("nft", &[&changes.join("\n")], DEFAULT_TIMEOUT).map(drop)
 }
 
-fn ufw(rule: &[String], after: &[&str]) -> Result<(), Error> {
-    let words: Vec<&str> = rule.iter().map(String::as_str).chain(after.iter().copied()).collect();
-    command::succeed("ufw", &words, DEFAULT_TIMEOUT).map(drop)
+fn ufw(rule: &[String], extra_args: &[&str]) -> Result<(), Error> {
+    let args: Vec<&str> = rule.iter().map(String::as_str).chain(extra_args.iter().copied()).collect();
+    command::succeed("ufw", &args, DEFAULT_TIMEOUT).map(drop)
 }
 
 fn default_zone() -> Result<String, Error> {
@@ -252,9 +255,9 @@ fn each_rich_rule(zone: Option<&str>, rules: &[String], verb: &str) -> Result<()
     let zone = zone.map(|z| format!("--zone={z}"));
     let rules: Vec<String> = rules.iter().map(|r| format!("--{verb}-rich-rule={r}")).collect();
     for permanent in [Some("--permanent"), None] {
-        let words: Vec<&str> =
+        let args: Vec<&str> =
             permanent.into_iter().chain(zone.as_deref()).chain(rules.iter().map(String::as_str)).collect();
-        command::succeed("firewall-cmd", &words, DEFAULT_TIMEOUT)?;
+        command::succeed("firewall-cmd", &args, DEFAULT_TIMEOUT)?;
     }
     Ok(())
 }

@@ -1,4 +1,5 @@
-//! The host firewall: detects which required traffic it blocks, and adds rules that allow it.
+//! The host firewall: detects which required traffic it blocks, and adds rules that allow it. An *opening* is a
+//! `FirewallRule`: traffic that the cluster needs to be allowed.
 //!
 //! The active rules are inspected, not the units that load them: those of ufw and nftables exit after loading, and
 //! rules may have been loaded by hand. In nftables an accept ends only its own chain and a drop anywhere is final, so a
@@ -55,7 +56,7 @@ fn to_refusal(blocked: Blocked) -> BlockedTraffic {
     }
 }
 
-/// [`refusal`] as a probe. It also reports client ports that are open only to the cluster's hosts.
+/// [`blocked_traffic`] as a probe. It also reports client ports that are open only to the cluster's hosts.
 pub fn probe_allowed(openings: &[FirewallRule], vips: &[IpAddr]) -> ProbeResult {
     let (tables, interfaces) = (tables(), crate::addresses::interfaces());
     let own = addresses(&interfaces);
@@ -67,8 +68,8 @@ pub fn probe_allowed(openings: &[FirewallRule], vips: &[IpAddr]) -> ProbeResult 
             let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.describe_ports());
             ProbeResult::bad(note.with("lines", refusal.lines.join("\n")))
         });
-    let inside = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
-    for (port, blocked) in outsiders::cluster_only_ports(&tables, &inside, openings) {
+    let cluster_addresses = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
+    for (port, blocked) in outsiders::cluster_only_ports(&tables, &cluster_addresses, openings) {
         let blocked = in_zone(blocked);
         let lines = blocked.frontend.lines(&blocked.refused, &blocked.place);
         seen = seen.reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
@@ -76,7 +77,6 @@ pub fn probe_allowed(openings: &[FirewallRule], vips: &[IpAddr]) -> ProbeResult 
     seen
 }
 
-/// Describes the blocked traffic for a message.
 fn describe_blocked(blocked: &Blocked) -> String {
     wire::firewall::describe_ports(&blocked.refused)
 }
@@ -94,12 +94,12 @@ fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
 fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[FirewallRule]) -> Blocked {
     if blocked.frontend == Frontend::Firewalld {
         let zone = |arrival: arrival::Arrival<'_>| {
-            let asked = command::succeed(
+            let output = command::succeed(
                 "firewall-cmd",
                 &[&format!("--get-zone-of-interface={}", arrival.interface)],
                 DEFAULT_TIMEOUT,
             );
-            (asked.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty()), arrival.subnet)
+            (output.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty()), arrival.subnet)
         };
         let mut zones = arrival::arrivals(interfaces, openings).into_iter().map(zone);
         blocked.place.zone = zones.next().and_then(|(zone, _)| zone);
@@ -113,22 +113,22 @@ fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[Firewal
 /// The active filter tables. Those of iptables are read with `iptables-save`, because nft cannot decode all their
 /// rules.
 fn tables() -> Vec<Table> {
-    let listed = |program: &str, args: &[&str]| {
+    let stdout_of = |program: &str, args: &[&str]| {
         command::run(program, args, DEFAULT_TIMEOUT).map(|o| o.stdout).unwrap_or_default()
     };
-    let ruleset = listed("nft", &["-j", "list", "ruleset"]);
+    let ruleset = stdout_of("nft", &["-j", "list", "ruleset"]);
     // iptables stores its tables either in nftables or in the legacy backend, which lists them in `/proc`.
     let none_in_nft = ruleset.contains("\"nftables\"") && !ruleset.contains("\"table\"");
-    let has_own = |list: &str| match std::fs::read(list) {
+    let has_legacy_tables = |list: &str| match std::fs::read(list) {
         Ok(names) => !names.is_empty(),
         Err(error) => error.kind() != std::io::ErrorKind::NotFound,
     };
-    if none_in_nft && !["/proc/net/ip_tables_names", "/proc/net/ip6_tables_names"].into_iter().any(has_own) {
+    if none_in_nft && !["/proc/net/ip_tables_names", "/proc/net/ip6_tables_names"].into_iter().any(has_legacy_tables) {
         return vec![];
     }
     let legacy: Vec<Table> = [("iptables-save", false), ("ip6tables-save", true)]
         .into_iter()
-        .filter_map(|(program, v6)| iptables::table(&listed(program, &[]), v6))
+        .filter_map(|(program, v6)| iptables::table(&stdout_of(program, &[]), v6))
         .collect();
     let mut tables = nft::tables(&ruleset);
     tables.retain(|t| legacy.iter().all(|l| l.name != t.name));
@@ -193,14 +193,14 @@ fn evaluate_tables(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Firewal
             }
             refused
         };
-        let mut of_ports = |protocol: u8, ports: &BTreeSet<u16>| {
+        let mut blocked_ports = |protocol: u8, ports: &BTreeSet<u16>| {
             let ports: BTreeSet<u16> =
                 ports.iter().copied().filter(|port| refuses_any(protocol, Some(*port))).collect();
             (!ports.is_empty()).then_some(ports)
         };
         let what = match &opening.what {
-            Traffic::Tcp(ports) => of_ports(TCP, ports).map(Traffic::Tcp),
-            Traffic::Udp(ports) => of_ports(UDP, ports).map(Traffic::Udp),
+            Traffic::Tcp(ports) => blocked_ports(TCP, ports).map(Traffic::Tcp),
+            Traffic::Udp(ports) => blocked_ports(UDP, ports).map(Traffic::Udp),
             Traffic::Vrrp => refuses_any(VRRP, None).then_some(Traffic::Vrrp),
             Traffic::IpInIp => refuses_any(IP_IN_IP, None).then_some(Traffic::IpInIp),
             Traffic::Pods(_) | Traffic::PodsToHost(_) => None,

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::packet::{IP_IN_IP, TCP, UDP, VRRP};
 use super::rules::{Action, Condition, Rule, Table};
 
-/// Name prefix of Quorate's own tables: the gate on a database's client port, and the faults of drills.
+/// Name prefix of Quorate's own tables, which block a database's client port or inject the faults of drills.
 const OWN_TABLE_PREFIX: &str = "quorate";
 
 /// Every table that filters incoming or forwarded packets.
@@ -23,8 +23,8 @@ pub fn tables(listing: &str) -> Vec<Table> {
         sets.insert((text(set, "family"), text(set, "table"), text(set, "name")), &set["elem"]);
     }
     for item in items {
-        let Some(of) = item.get("chain").or_else(|| item.get("rule")) else { continue };
-        let (family, name) = (text(of, "family"), text(of, "table"));
+        let Some(object) = item.get("chain").or_else(|| item.get("rule")) else { continue };
+        let (family, name) = (text(object, "family"), text(object, "table"));
         let v6 = match family.as_str() {
             "inet" => None,
             "ip" => Some(false),
@@ -37,17 +37,17 @@ pub fn tables(listing: &str) -> Vec<Table> {
         let table = tables.entry((family.clone(), name.clone())).or_default();
         (table.name, table.v6) = (format!("{family} {name}"), v6);
         if item.get("chain").is_some() {
-            table.chains.entry(text(of, "name")).or_default();
-            let entry = (text(of, "name"), of["policy"] != "drop");
-            match of["hook"].as_str().filter(|_| of["type"] == "filter") {
+            table.chains.entry(text(object, "name")).or_default();
+            let entry = (text(object, "name"), object["policy"] != "drop");
+            match object["hook"].as_str().filter(|_| object["type"] == "filter") {
                 Some("input") => table.entries.push(entry),
                 Some("forward") => table.forward_entries.push(entry),
                 _ => {}
             }
         } else {
             let set = |set: &str| sets.get(&(family.clone(), name.clone(), set.to_owned())).copied();
-            let rules = rules(of["expr"].as_array().map(Vec::as_slice).unwrap_or_default(), &set);
-            table.chains.entry(text(of, "chain")).or_default().extend(rules);
+            let rules = rules(object["expr"].as_array().map(Vec::as_slice).unwrap_or_default(), &set);
+            table.chains.entry(text(object, "chain")).or_default().extend(rules);
         }
     }
     tables.into_values().filter(|t| !t.entries.is_empty() || !t.forward_entries.is_empty()).collect()

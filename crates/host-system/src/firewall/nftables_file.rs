@@ -1,4 +1,4 @@
-//! The file from which `nftables.service` loads its rules. Distributions disagree about it.
+//! The file from which `nftables.service` loads its rules. Its path differs by distribution.
 
 use std::path::PathBuf;
 
@@ -11,12 +11,12 @@ pub(super) fn default_path() -> PathBuf {
 
 /// The file that the unit loads. Without the unit, an administrator would load the default one by hand.
 pub(super) fn path() -> Option<PathBuf> {
-    let shown = command::succeed(
+    let output = command::succeed(
         "systemctl",
         &["show", "--property=ExecStart", "--value", "nftables.service"],
         DEFAULT_TIMEOUT,
     );
-    let commands = shown.ok()?.stdout;
+    let commands = output.ok()?.stdout;
     if commands.trim().is_empty() { Some(default_path()) } else { loaded_by(&commands) }
 }
 
@@ -36,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_file_is_taken_from_the_command_of_the_unit() {
+    fn the_rules_file_is_parsed_from_exec_start() {
         for (command, expected) in [
             ("/usr/sbin/nft -f /etc/nftables.conf", Some("/etc/nftables.conf")),
             ("/sbin/nft -f /etc/sysconfig/nftables.conf", Some("/etc/sysconfig/nftables.conf")),
@@ -44,8 +44,9 @@ mod tests {
             ("/usr/sbin/nft -f $RULES", None),
             ("/usr/local/bin/load-rules -f /etc/rules.yaml", None),
         ] {
-            let shown = format!("{{ path=/sbin/nft ; argv[]={command} ; ignore_errors=no ; pid=0 ; status=0/0 }}\n");
-            assert_eq!(loaded_by(&shown), expected.map(PathBuf::from), "{command}");
+            let exec_start =
+                format!("{{ path=/sbin/nft ; argv[]={command} ; ignore_errors=no ; pid=0 ; status=0/0 }}\n");
+            assert_eq!(loaded_by(&exec_start), expected.map(PathBuf::from), "{command}");
         }
     }
 }

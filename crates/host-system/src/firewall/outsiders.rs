@@ -17,11 +17,11 @@ const MAX_SOURCES: usize = 2000;
 
 pub(super) fn cluster_only_ports(
     tables: &[Table],
-    inside: &BTreeSet<IpAddr>,
+    cluster_addresses: &BTreeSet<IpAddr>,
     openings: &[FirewallRule],
 ) -> Vec<(u16, Blocked)> {
     let v6 = uses_ipv6(openings);
-    let sources = outsiders(tables, inside, v6);
+    let sources = outsiders(tables, cluster_addresses, v6);
     let blocked = |port: u16| {
         let (mut frontend, mut place) = (None, Place::default());
         for source in &sources {
@@ -43,15 +43,16 @@ pub(super) fn cluster_only_ports(
 
 /// One address outside the cluster from each range that the rules treat alike. A range begins at the start of a network
 /// in the rules, or just after its end.
-fn outsiders(tables: &[Table], inside: &BTreeSet<IpAddr>, v6: bool) -> BTreeSet<IpAddr> {
+fn outsiders(tables: &[Table], cluster_addresses: &BTreeSet<IpAddr>, v6: bool) -> BTreeSet<IpAddr> {
     let (first, after_loopback): (IpAddr, IpAddr) = match v6 {
         true => (Ipv6Addr::UNSPECIFIED.into(), Ipv6Addr::from_bits(2).into()),
         false => (Ipv4Addr::UNSPECIFIED.into(), Ipv4Addr::new(128, 0, 0, 0).into()),
     };
     let networks = tables.iter().flat_map(Table::networks).filter(|net| net.addr().is_ipv6() == v6);
-    let borders = networks.flat_map(|net: IpNet| [Some(net.network()), next(net.broadcast())]).flatten();
-    let outsider = |from: IpAddr| std::iter::successors(Some(from), |a| next(*a)).find(|a| !inside.contains(a));
-    borders.chain([first, after_loopback]).filter_map(outsider).filter(|a| !a.is_loopback()).collect()
+    let boundaries = networks.flat_map(|net: IpNet| [Some(net.network()), next(net.broadcast())]).flatten();
+    let first_external =
+        |from: IpAddr| std::iter::successors(Some(from), |a| next(*a)).find(|a| !cluster_addresses.contains(a));
+    boundaries.chain([first, after_loopback]).filter_map(first_external).filter(|a| !a.is_loopback()).collect()
 }
 
 fn next(address: IpAddr) -> Option<IpAddr> {

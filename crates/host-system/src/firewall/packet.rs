@@ -16,7 +16,7 @@ pub const VRRP: u8 = 112;
 const POD_INTERFACES: [&str; 7] = [BRIDGE, "cni", "cali", "cilium", "lxc", "kube-", "veth"];
 /// Name prefixes of the bridges of other container and VM managers, which carry no pod traffic.
 const FOREIGN_BRIDGES: [&str; 3] = ["docker", "podman", "virbr"];
-/// Pods use arbitrary ports, so a port that no rule is likely to name represents them.
+/// Pods use arbitrary ports. This port represents them, because no rule is likely to match it.
 const ANY_PORT: u16 = 9;
 
 /// An incoming packet: the first of a connection, or one of a connectionless protocol.
@@ -98,11 +98,11 @@ pub fn pod_packets(opening: &FirewallRule, own: &BTreeSet<IpAddr>) -> Option<Vec
     if matches!(opening.what, Traffic::PodsToHost(_)) {
         return Some(vec![packet(Path::ToHost, None, tcp)]);
     }
-    let of_pods =
+    let from_pods =
         [Path::Inbound, Path::Outbound].into_iter().flat_map(|path| [tcp, dns].map(|to| packet(path, None, to)));
     // API servers call webhooks, and kube-proxy masquerades NodePort traffic, with a node's address.
-    let of_nodes = opening.from.difference(own).map(|node| packet(Path::Inbound, Some(*node), tcp));
-    Some(of_pods.chain(of_nodes).collect())
+    let from_nodes = opening.from.difference(own).map(|node| packet(Path::Inbound, Some(*node), tcp));
+    Some(from_pods.chain(from_nodes).collect())
 }
 
 impl PodPacket {
@@ -121,7 +121,7 @@ impl PodPacket {
         }
     }
 
-    /// Whether it passes one of these interfaces. Names can only rule that out, because the network plugin is not known.
+    /// Whether the packet passes one of these interfaces. Never `Yes`, because the network plugin is unknown.
     pub fn uses_interface(&self, side: Side, names: &[String]) -> Match {
         let faces_pod = (side == Side::Out) == (self.path == Path::Inbound);
         let possible =

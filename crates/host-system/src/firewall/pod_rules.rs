@@ -16,7 +16,7 @@ pub fn networks(openings: &[FirewallRule]) -> impl Iterator<Item = (&String, &BT
     })
 }
 
-/// The match of each rule.
+/// The match expression of each rule.
 pub fn nftables(openings: &[FirewallRule]) -> Vec<String> {
     let rules = |(pods, nodes)| {
         [
@@ -29,7 +29,7 @@ pub fn nftables(openings: &[FirewallRule]) -> Vec<String> {
     networks(openings).flat_map(rules).collect()
 }
 
-/// The match of each rule.
+/// The match arguments of each rule.
 pub fn iptables(openings: &[FirewallRule]) -> Vec<String> {
     let rules = |(pods, nodes)| {
         [
@@ -51,6 +51,6 @@ pub fn ufw(openings: &[FirewallRule]) -> Vec<String> {
     rules
 }
 
-pub fn listed<T: ToString>(items: &BTreeSet<T>, between: &str) -> String {
-    items.iter().map(T::to_string).collect::<Vec<_>>().join(between)
+pub fn listed<T: ToString>(items: &BTreeSet<T>, separator: &str) -> String {
+    items.iter().map(T::to_string).collect::<Vec<_>>().join(separator)
 }

@@ -80,8 +80,8 @@ fn nft_table(name: &str, (hook, policy): (&str, &str), rules: &[Value]) -> Vec<T
 
 #[test]
 fn forwarding_is_evaluated_in_nftables_rules() {
-    let is = |left: Value, right: Value| json!({ "match": { "op": "==", "left": left, "right": right } });
-    let address = |field: &str, value: Value| is(json!({ "payload": { "protocol": "ip", "field": field } }), value);
+    let equals = |left: Value, right: Value| json!({ "match": { "op": "==", "left": left, "right": right } });
+    let address = |field: &str, value: Value| equals(json!({ "payload": { "protocol": "ip", "field": field } }), value);
     let pods = || json!({ "prefix": { "addr": "10.244.0.0", "len": 16 } });
     let accept = || json!({ "accept": null });
     let allowed = [
@@ -94,8 +94,8 @@ fn forwarding_is_evaluated_in_nftables_rules() {
     assert_eq!(evaluated(&nft_table("filter", ("input", "drop"), &allowed)), "");
     // firewalld accepts connections to Services, and forwarding within a zone.
     let firewalld = [
-        json!([is(json!({ "ct": { "key": "status" } }), json!("dnat")), accept()]),
-        json!([is(json!({ "meta": { "key": "oifname" } }), json!("eth0")), accept()]),
+        json!([equals(json!({ "ct": { "key": "status" } }), json!("dnat")), accept()]),
+        json!([equals(json!({ "meta": { "key": "oifname" } }), json!("eth0")), accept()]),
         json!([{ "reject": null }]),
     ];
     assert_eq!(evaluated(&nft_table("firewalld", ("forward", "accept"), &firewalld)), "firewalld: pods (FORWARD)");

@@ -69,7 +69,7 @@ fn settings(openings: &[FirewallRule], place: &Place) -> Vec<Settings> {
         .collect()
 }
 
-/// Whether these openings need policies, and this firewalld has none.
+/// Whether these openings need policies, but this firewalld is too old to support them.
 pub fn are_missing(openings: &[FirewallRule]) -> bool {
     let is_unknown_option = |output: command::Output| output.stderr.contains("unrecognized arguments");
     pod_rules::networks(openings).next().is_some()
@@ -97,7 +97,7 @@ pub fn lines(openings: &[FirewallRule], place: &Place) -> Vec<String> {
     lines
 }
 
-/// Those of the policies for these openings that are both active and permanent.
+/// The policies for these openings that are both active and permanent.
 pub fn loaded(openings: &[FirewallRule], place: &Place) -> BTreeSet<String> {
     let policies = settings(openings, place).into_iter().filter_map(|settings| settings.policy);
     policies.filter(|policy| is_active(*policy) && exists(policy.0)).map(|(name, _)| name.to_owned()).collect()

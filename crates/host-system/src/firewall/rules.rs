@@ -78,8 +78,8 @@ impl Condition {
             },
             Self::Port { of: Some(protocol), .. } if *protocol != packet.protocol => Match::No,
             Self::Port { ranges, not, .. } => {
-                let among = |port| ranges.iter().any(|(from, to)| (*from..=*to).contains(&port));
-                packet.port.is_some_and(|port| among(port) != *not).into()
+                let in_ranges = |port| ranges.iter().any(|(from, to)| (*from..=*to).contains(&port));
+                packet.port.is_some_and(|port| in_ranges(port) != *not).into()
             }
             Self::Protocol(numbers) => numbers.contains(&packet.protocol).into(),
             Self::Interface(names) => match (names.iter().any(|n| n == "lo"), names.len()) {
@@ -165,17 +165,17 @@ impl Table {
         if self.v6.is_some_and(|v6| v6 != packet.v6) {
             return None;
         }
-        let refuses = |(chain, open): &&(String, bool)| match self.walk(chain, packet, 0) {
+        let refuses = |(chain, accepts_by_default): &&(String, bool)| match self.walk(chain, packet, 0) {
             Verdict::Accepted => false,
             Verdict::Refused => true,
-            Verdict::Undecided => !open,
+            Verdict::Undecided => !accepts_by_default,
         };
         let entries =
             if packet.pod.is_some_and(|pod| pod.is_forwarded()) { &self.forward_entries } else { &self.entries };
         entries.iter().find(refuses).map(|(chain, _)| chain.as_str())
     }
 
-    /// Whether no rule decides about the packet, so that the chain's policy applies.
+    /// Whether no rule gives the packet a verdict, so that the chain's policy applies.
     pub fn leaves_to_policy(&self, chain: &str, packet: &Packet) -> bool {
         self.walk(chain, packet, 0) == Verdict::Undecided
     }
@@ -187,22 +187,22 @@ impl Table {
             if verdict == Verdict::Refused && may_have_returned { Verdict::Undecided } else { verdict }
         };
         for rule in self.chains.get(chain).into_iter().flatten() {
-            let answer = rule.of(packet);
-            if answer == Match::No {
+            let matched = rule.of(packet);
+            if matched == Match::No {
                 continue;
             }
-            let sure = answer == Match::Yes;
+            let is_certain = matched == Match::Yes;
             match &rule.then {
                 Action::Accept => return Verdict::Accepted,
-                Action::Refuse if sure => return end(Verdict::Refused, may_have_returned),
-                Action::Return if sure => return Verdict::Undecided,
+                Action::Refuse if is_certain => return end(Verdict::Refused, may_have_returned),
+                Action::Return if is_certain => return Verdict::Undecided,
                 Action::Return => may_have_returned = true,
                 Action::Jump(next) if next == KUBE_FORWARD => {}
                 Action::Jump(next) | Action::Goto(next) if depth < MAX_DEPTH => {
                     match self.walk(next, packet, depth + 1) {
                         Verdict::Accepted => return Verdict::Accepted,
-                        Verdict::Refused if sure => return end(Verdict::Refused, may_have_returned),
-                        Verdict::Undecided if sure && matches!(rule.then, Action::Goto(_)) => {
+                        Verdict::Refused if is_certain => return end(Verdict::Refused, may_have_returned),
+                        Verdict::Undecided if is_certain && matches!(rule.then, Action::Goto(_)) => {
                             return Verdict::Undecided;
                         }
                         Verdict::Refused | Verdict::Undecided => {}

@@ -79,9 +79,9 @@ fn a_drop_policy_blocks_traffic_that_no_rule_accepts() {
     // A rule that cannot be evaluated counts as accepting.
     assert_eq!(with(&rule("input", &[r#"{"fib": {"result": "type"}}"#, accept].join(","))), "nothing");
     // An accept elsewhere does not undo the drop.
-    let beside = r#", {"chain": {"family": "inet", "table": "beside", "name": "input", "type": "filter", "hook": "input",
+    let other_table = r#", {"chain": {"family": "inet", "table": "beside", "name": "input", "type": "filter", "hook": "input",
         "prio": -10, "policy": "accept"}}"#;
-    assert_eq!(with(beside), "nftables: 80, 2379, 2380, VRRP");
+    assert_eq!(with(other_table), "nftables: 80, 2379, 2380, VRRP");
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn accept_all_rules_block_nothing() {
         describe_verdict(&nft::tables(&DROPS.replace("RULES", "").replace("\"drop\"", "\"accept\""))),
         "nothing"
     );
-    // The gate of a replicated database and the faults of drills do not count as a firewall.
+    // Quorate's own tables (database client port, drill faults) do not count as a firewall.
     assert_eq!(
         describe_verdict(&nft::tables(&DROPS.replace("RULES", "").replace("\"filter\"", "\"quorate_database\""))),
         "nothing"

@@ -12,7 +12,7 @@ use time::macros::format_description;
 use time::{Date, OffsetDateTime};
 use wire::history::{Line, MAX_LINE};
 
-/// Nothing is added to a day beyond this size.
+/// Appending fails once a day's file has reached this size.
 pub const MAX_DAY_BYTES: u64 = 8 << 20;
 const EPOCH: Date = OffsetDateTime::UNIX_EPOCH.date();
 const SUFFIX: &str = ".jsonl";
@@ -22,7 +22,7 @@ pub struct Log {
     directory: PathBuf,
 }
 
-/// Changes whenever the file does.
+/// Size and modification time, for detecting changes to a day's file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stamp {
     pub bytes: u64,
@@ -84,7 +84,7 @@ impl Log {
             0 => file.set_permissions(fs::Permissions::from_mode(0o644))?,
             _ => file.read_exact_at(&mut last, length - 1)?,
         }
-        // A line that a crash cut off must not spoil the next one.
+        // A line that a crash truncated must not corrupt the next one.
         let separator = if last == *b"\n" { "" } else { "\n" };
         let written = file.write_all(format!("{separator}{lines}").as_bytes());
         if written.is_err() {
@@ -125,7 +125,7 @@ impl Log {
     }
 }
 
-/// Root opens files in the agent's directory, so links are not followed and nothing but a regular file is accepted.
+/// Opens only regular files and does not follow symlinks, because root opens files in the agent's directory.
 pub(super) fn open(path: &Path, options: &mut OpenOptions) -> io::Result<File> {
     let file = options.custom_flags((OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK).bits()).open(path)?;
     if file.metadata()?.is_file() { Ok(file) } else { Err(io::ErrorKind::InvalidInput.into()) }
@@ -151,9 +151,9 @@ mod tests {
     fn only_damaged_lines_are_lost() {
         let directory = tempfile::tempdir().unwrap();
         let log = Log::new(directory.path());
-        let cut_off = &line(3)[..30];
+        let truncated = &line(3)[..30];
         let content =
-            [line(1).as_bytes(), &[0xff; MAX_LINE + 9], b"\n", line(2).as_bytes(), cut_off.as_bytes()].concat();
+            [line(1).as_bytes(), &[0xff; MAX_LINE + 9], b"\n", line(2).as_bytes(), truncated.as_bytes()].concat();
         fs::write(directory.path().join("1970-01-01.jsonl"), content).unwrap();
         log.append(0, &line(4)).unwrap();
         assert_eq!(times(&log, 0), (vec![1, 2, 4], 3));
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn links_and_pipes_are_not_opened() {
+    fn symlinks_and_fifos_are_not_opened() {
         let directory = tempfile::tempdir().unwrap();
         let log = Log::new(directory.path());
         log.append(0, &line(1)).unwrap();
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn the_oldest_days_are_deleted_first() {
+    fn prune_deletes_the_oldest_days_first() {
         let directory = tempfile::tempdir().unwrap();
         let log = Log::new(directory.path());
         (2..7).for_each(|day| log.append(day, &line(day * DAY_MS)).unwrap());

@@ -23,13 +23,13 @@ pub use self::log::{Log, MAX_DAY_BYTES, Stamp};
 use crate::store::{self, Store};
 use crate::{Error, clock, json_file, lock, procfs};
 
-/// The inbox need only outlast a stopped agent.
+/// Retention of the inbox, the log that root appends to. It only has to cover the time that the agent is stopped.
 const INBOX_DAYS: usize = 31;
 const MAX_QUEUED_REPAIRS: usize = 256;
 
 static REPAIR_QUEUE: OnceLock<SyncSender<(Duration, Event)>> = OnceLock::new();
 
-/// Records something that a daemon or timer did. A failure must not affect that work, so it is only logged.
+/// Records an action of a daemon or timer. A failure must not affect that action, so it is only logged.
 pub fn record_event(topic: Topic, component: Option<&str>, note: Note) {
     if let Err(error) = append(Event::Notice { topic, component: component.map(str::to_owned), note }) {
         tracing::warn!(%error, "cannot add an event to the history");
@@ -46,7 +46,8 @@ pub fn record_repair(component: Option<&'static str>, note: Note) {
     }
 }
 
-/// Redirects this process's repairs, with their uptimes, to the first caller. The agent may not write to the inbox.
+/// Redirects this process's repair events, each with the host's uptime, to the returned channel. Only the first call
+/// takes effect. The agent uses this because it may not write to the inbox.
 pub fn queue_repairs() -> Receiver<(Duration, Event)> {
     let (sender, receiver) = sync_channel(MAX_QUEUED_REPAIRS);
     let _ = REPAIR_QUEUE.set(sender);
@@ -90,7 +91,7 @@ fn ssh_client() -> Option<String> {
     connection.split(' ').next().map(str::to_owned)
 }
 
-/// `None` acknowledges a change.
+/// Returns `None` for a request that only writes.
 pub fn handle_request(store: &Store, request: HistoryRequest) -> Result<Option<HistoryReply>, Error> {
     let logs = [Log::new(DIRECTORY), Log::new(INBOX)];
     match request {

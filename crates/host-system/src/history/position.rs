@@ -1,4 +1,4 @@
-//! The file in which the agent stores its [`Position`].
+//! The file in which the agent stores its [`Position`]: the end of the recorded history, and its clock correction.
 
 use std::fs::OpenOptions;
 use std::io;
@@ -19,8 +19,9 @@ pub fn read(directory: &Path) -> Option<Position> {
     serde_json::from_slice(&bytes).ok()
 }
 
-/// In place: this is cheap enough to do every second, and works on a full disk. Only a heartbeat is flushed, because it
-/// dates a power failure. Otherwise the file can then be half a minute old, and that time counts as unobserved.
+/// Overwrites the file in place, which is cheap enough to do every second and works on a full disk. It is synced only
+/// if it has a heartbeat, which gives the time of a power failure. Otherwise the file can be half a minute old after a
+/// power failure, and that time counts as unobserved.
 pub fn write(directory: &Path, position: &Position) -> io::Result<()> {
     let text = format!("{:<LENGTH$}", serde_json::to_string(position)?);
     let file = open(&directory.join(NAME), OpenOptions::new().write(true).create(true))?;

@@ -17,7 +17,7 @@ fn active_setups() -> MutexGuard<'static, usize> {
     ACTIVE_SETUPS.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// A step that others wait for.
+/// Held by a step that sets up a package. Steps that start units wait until it is dropped.
 pub struct SetupGuard(());
 
 impl Drop for SetupGuard {

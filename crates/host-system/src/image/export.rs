@@ -20,24 +20,24 @@ struct Export {
     offset: u64,
 }
 
-/// Returns the chunk at offset `at` in Base64, or nothing at the end. Chunks must be read in order.
-pub fn export(digest: &str, at: u64) -> Result<String, Error> {
+/// Returns the chunk at `offset` in Base64, or an empty string at the end. Chunks must be read in order.
+pub fn export(digest: &str, offset: u64) -> Result<String, Error> {
     let root = directory(digest);
-    next_chunk(&root, at).map(|chunk| STANDARD.encode(chunk)).map_err(Error::file("cannot read", &root))
+    next_chunk(&root, offset).map(|chunk| STANDARD.encode(chunk)).map_err(Error::file("cannot read", &root))
 }
 
-fn next_chunk(root: &Path, at: u64) -> io::Result<Vec<u8>> {
+fn next_chunk(root: &Path, offset: u64) -> io::Result<Vec<u8>> {
     static CURRENT: Mutex<Option<Export>> = Mutex::new(None);
     let mut current = CURRENT.lock().unwrap_or_else(PoisonError::into_inner);
-    if at == 0 {
+    if offset == 0 {
         let ((reader, writer), root) = (io::pipe()?, root.to_owned());
         *current = Some(Export { reader, packer: thread::spawn(move || pack(&root, writer)), offset: 0 });
     }
-    let mut export = current.take().filter(|export| export.offset == at).ok_or(io::ErrorKind::InvalidInput)?;
+    let mut export = current.take().filter(|export| export.offset == offset).ok_or(io::ErrorKind::InvalidInput)?;
     let mut chunk = Vec::new();
     export.offset += (&mut export.reader).take(CHUNK).read_to_end(&mut chunk)? as u64;
     if chunk.is_empty() {
-        // A read error closes the pipe too, and must not pass for the end of the archive.
+        // A read error closes the pipe too, and must not be mistaken for the end of the archive.
         export.packer.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
     } else {
         *current = Some(export);

@@ -35,8 +35,9 @@ const MAX_DEPTH: usize = 8;
 
 pub fn gather() -> HostLinks {
     let targets = targets();
-    let sealed = images(Path::new(ENGINES)).into_iter().filter(|root| root.with_extension(verity::FILES).exists());
-    let points = sealed.flat_map(|root| mount_points(&root, &targets));
+    let verity_images =
+        images(Path::new(ENGINES)).into_iter().filter(|root| root.with_extension(verity::FILES).exists());
+    let points = verity_images.flat_map(|root| mount_points(&root, &targets));
     HostLinks {
         unmountable: points.map(|(_, point)| point).filter(|point| !point.exists()).collect(),
         ca_bundle: CA_BUNDLES.into_iter().map(PathBuf::from).find(|path| path.exists()),
@@ -55,8 +56,8 @@ pub(crate) fn targets() -> BTreeSet<PathBuf> {
 /// Each target in `/usr` with its mount points in an image.
 fn mount_points(image: &Path, targets: &BTreeSet<PathBuf>) -> Vec<(PathBuf, PathBuf)> {
     let roots = [image.join("usr"), image.join(SERVICES_ROOT).join("usr")];
-    let below = targets.iter().filter_map(|target| Some((target, target.strip_prefix("/usr").ok()?)));
-    below.flat_map(|(target, below)| roots.iter().map(move |usr| (target.clone(), usr.join(below)))).collect()
+    let relative = targets.iter().filter_map(|target| Some((target, target.strip_prefix("/usr").ok()?)));
+    relative.flat_map(|(target, relative)| roots.iter().map(move |usr| (target.clone(), usr.join(relative)))).collect()
 }
 
 /// Creates the mount points in an unpacked image, before dm-verity makes it read-only.
@@ -112,7 +113,7 @@ impl Search<'_> {
         }
     }
 
-    /// Records every hidden step of a chain of links.
+    /// Records each target in a chain of symlinks that is not visible in the image.
     fn follow(&mut self, link: &Path, searched: bool) {
         let mut path = link.to_owned();
         for _ in 0..MAX_DEPTH {
@@ -121,7 +122,7 @@ impl Search<'_> {
             if self.remote.iter().any(|mount| path.starts_with(mount)) {
                 return;
             }
-            // A CA directory has hundreds of links into one place.
+            // A CA directory has hundreds of links into the same directory.
             let is_covered = self.found.iter().any(|found| path.starts_with(found) && path != *found);
             if !is_covered && !is_visible(&path) {
                 self.found.extend(self.mount_for(&path, searched));
@@ -135,7 +136,7 @@ impl Search<'_> {
         if let Some(directory) = HOST_DATA.iter().find(|directory| target.starts_with(directory)) {
             return Some(PathBuf::from(directory));
         }
-        let fits = |path: &&Path| {
+        let is_bindable = |path: &&Path| {
             let plain = |text: &str| text.chars().all(|c| c.is_alphanumeric() || "/._-+@".contains(c));
             let mut reserved =
                 [ENGINES, "/run/systemd"].map(Path::new).into_iter().chain(self.remote.iter().map(|p| &**p));
@@ -150,7 +151,7 @@ impl Search<'_> {
             // The directory, because files such as resolv.conf are replaced by renaming.
             [target.parent(), Some(target)]
         };
-        choices.into_iter().flatten().find(fits).map(Path::to_owned)
+        choices.into_iter().flatten().find(is_bindable).map(Path::to_owned)
     }
 }
 
@@ -178,7 +179,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hidden_targets_are_found() {
+    fn symlink_targets_invisible_in_the_image_are_found() {
         for (link, target, expected) in [
             ("/etc/resolv.conf", "../run/systemd/resolve/stub-resolv.conf", Some("/run/systemd/resolve")),
             ("/etc/resolv.conf", "/var/run/netconfig/resolv.conf", Some("/run/netconfig")),

@@ -42,9 +42,9 @@ pub use receive::{buffer_chunk, receive, upload_progress};
 
 /// Maps each package to the digest of the image that provides it.
 const PACKAGE_IMAGES_FILE: &str = "engines.json";
-/// At the top of a root, these are links into `/usr`.
+/// Top-level directories that are symlinks into `/usr`.
 pub(crate) const INTO_USR: [&str; 4] = ["bin", "lib", "lib64", "sbin"];
-/// Starts a program of an image in a transient unit. Before version 247, systemd-run wants to find it on the host too.
+/// Starts a program of an image in a transient unit. Before version 247, systemd-run requires it on the host too.
 pub const ENV_PROGRAM: &str = "/usr/bin/env";
 /// Makes account lookups bypass systemd, which does not respond while it reloads for another step.
 const WITHOUT_DYNAMIC_USERS: &str = "SYSTEMD_NSS_DYNAMIC_BYPASS=1";
@@ -78,31 +78,33 @@ pub fn current() -> Option<Condition> {
 
 /// The versions of the named packages that come from an image.
 pub fn versions(names: &[String]) -> BTreeMap<String, String> {
-    let taken: BTreeMap<String, String> =
+    let digests: BTreeMap<String, String> =
         Store::new(wire::STATE_DIR).read(PACKAGE_IMAGES_FILE).ok().flatten().unwrap_or_default();
-    names.iter().filter_map(|name| Some((name.clone(), packaged(name, taken.get(name)?).version))).collect()
+    names.iter().filter_map(|name| Some((name.clone(), packaged(name, digests.get(name)?).version))).collect()
 }
 
 /// Forgets a package that is no longer needed, so that it does not keep its image from being pruned.
 pub fn forget(store: &Store, package: &str) -> Result<(), Error> {
     store.disown(&format!("package:{package}"))?;
     let _guard = store.lock();
-    let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
-    taken.remove(package).map_or(Ok(()), |_| store.write(PACKAGE_IMAGES_FILE, &taken))
+    let mut digests: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
+    digests.remove(package).map_or(Ok(()), |_| store.write(PACKAGE_IMAGES_FILE, &digests))
 }
 
 /// Whether a package's programs are those of this image.
 pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference, Error> {
-    let taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
+    let digests: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     let short = |digest: &str| digest.get(..12).unwrap_or(digest).to_owned();
     let missing = missing_directories(package, digest);
-    Ok(match taken.get(package) {
-        Some(here) if here == digest && !missing.is_empty() => {
+    Ok(match digests.get(package) {
+        Some(installed) if installed == digest && !missing.is_empty() => {
             differs(vec![change("directories", "", missing.join(" "))])
         }
-        Some(here) if here == digest && condition(&directory(digest)) != Condition::Unusable => Difference::None,
-        Some(here) if here == digest => differs(vec![change("image", "missing or damaged", short(digest))]),
-        Some(here) => differs(vec![change("image", short(here), short(digest))]),
+        Some(installed) if installed == digest && condition(&directory(digest)) != Condition::Unusable => {
+            Difference::None
+        }
+        Some(installed) if installed == digest => differs(vec![change("image", "missing or damaged", short(digest))]),
+        Some(installed) => differs(vec![change("image", short(installed), short(digest))]),
         None => Difference::Missing,
     })
 }
@@ -138,7 +140,7 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
     store.record_original(cluster, &format!("package:{package}"), || Ok(OriginalState::Nothing))?;
     record_owners(store, cluster, &packaged.setup)?;
     let before =
-        store.read::<BTreeMap<String, String>>(PACKAGE_IMAGES_FILE)?.and_then(|taken| taken.get(package).cloned());
+        store.read::<BTreeMap<String, String>>(PACKAGE_IMAGES_FILE)?.and_then(|digests| digests.get(package).cloned());
     set_up(&root, &packaged.setup, before.map(|digest| directory(&digest)).as_deref())?;
     drop(guard);
     initialize_data(&packaged.setup, digest)?;
@@ -150,13 +152,13 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
         .map_err(Error::file("cannot link", CURRENT))?;
     install_wrappers()?;
     let _guard = store.lock();
-    let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
-    taken.insert(package.to_owned(), digest.to_owned());
-    store.write(PACKAGE_IMAGES_FILE, &taken)
+    let mut digests: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
+    digests.insert(package.to_owned(), digest.to_owned());
+    store.write(PACKAGE_IMAGES_FILE, &digests)
 }
 
-/// Records the directories that the package takes from another service account, so that `destroy` returns them. On RHEL,
-/// for example, `/var/lib/chrony` belongs to `chrony`, not to `_chrony`.
+/// Records the owners of directories that the package takes over from another service account, so that `destroy`
+/// restores them. On RHEL, for example, `/var/lib/chrony` belongs to `chrony`, not to `_chrony`.
 fn record_owners(store: &Store, cluster: &str, setup: &Setup) -> Result<(), Error> {
     for line in setup.directories.lines() {
         let ["d", path, _, new_owner, ..] = line.split(' ').collect::<Vec<_>>()[..] else { continue };
@@ -174,42 +176,44 @@ fn record_owners(store: &Store, cluster: &str, setup: &Setup) -> Result<(), Erro
 
 /// Whether a package comes from an image.
 pub fn provides(store: &Store, package: &str) -> Result<bool, Error> {
-    Ok(store.read::<BTreeMap<String, String>>(PACKAGE_IMAGES_FILE)?.is_some_and(|taken| taken.contains_key(package)))
+    Ok(store
+        .read::<BTreeMap<String, String>>(PACKAGE_IMAGES_FILE)?
+        .is_some_and(|digests| digests.contains_key(package)))
 }
 
 /// The root of the image that a package comes from.
 pub fn root_of_package(package: &str) -> Option<PathBuf> {
-    let taken: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(PACKAGE_IMAGES_FILE).ok()??;
-    taken.get(package).map(|digest| directory(digest))
+    let digests: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(PACKAGE_IMAGES_FILE).ok()??;
+    digests.get(package).map(|digest| directory(digest))
 }
 
 /// Hands a package's units over to the distribution's package, which is already installed. Running units stay in the
 /// image until they are restarted.
 pub(crate) fn hand_over_to_distribution(store: &Store, package: &str) -> Result<(), Error> {
-    let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
-    let Some(digest) = taken.remove(package) else { return Ok(()) };
+    let mut digests: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
+    let Some(digest) = digests.remove(package) else { return Ok(()) };
     unit::mark_reload_pending()?;
     for (name, text) in packaged(package, &digest).units {
-        let own = text.map(|_| format!("{}/{name}", unit::DIRECTORY));
+        let unit_file = text.map(|_| format!("{}/{name}", unit::DIRECTORY));
         let settings = format!("{}/{name}.d/{SETTINGS}", unit::DIRECTORY);
-        for path in own.into_iter().chain([settings]) {
+        for path in unit_file.into_iter().chain([settings]) {
             let _ = fs::remove_file(&path);
             store.disown(&format!("file:{path}"))?;
         }
     }
-    let declared = format!("{TMPFILES_PREFIX}{package}.conf");
-    let _ = fs::remove_file(&declared);
-    store.disown(&format!("file:{declared}"))?;
-    if taken.is_empty() {
+    let tmpfiles_conf = format!("{TMPFILES_PREFIX}{package}.conf");
+    let _ = fs::remove_file(&tmpfiles_conf);
+    store.disown(&format!("file:{tmpfiles_conf}"))?;
+    if digests.is_empty() {
         remove_wrappers(Path::new(PROGRAMS));
         let _ = fs::remove_file(CURRENT);
     }
     let _guard = store.lock();
-    store.write(PACKAGE_IMAGES_FILE, &taken)
+    store.write(PACKAGE_IMAGES_FILE, &digests)
 }
 
-fn set_up(root: &Path, setup: &Setup, before: Option<&Path>) -> Result<(), Error> {
-    let declared = |program: &str, flag: &[&str], text: &str| -> Result<(), Error> {
+fn set_up(root: &Path, setup: &Setup, previous_root: Option<&Path>) -> Result<(), Error> {
+    let run_with_config = |program: &str, flag: &[&str], text: &str| -> Result<(), Error> {
         if text.is_empty() {
             return Ok(());
         }
@@ -218,19 +222,19 @@ fn set_up(root: &Path, setup: &Setup, before: Option<&Path>) -> Result<(), Error
         fs::write(&file, text).map_err(Error::file("cannot write", &file))?;
         let name = file.display().to_string();
         let arguments: Vec<&str> = [&[WITHOUT_DYNAMIC_USERS, program], flag, &[&name]].concat();
-        let done = command::succeed("env", &arguments, command::DEFAULT_TIMEOUT);
+        let result = command::succeed("env", &arguments, command::DEFAULT_TIMEOUT);
         let _ = fs::remove_file(&file);
-        done.map(|_| ())
+        result.map(|_| ())
     };
-    declared("systemd-sysusers", &[], &setup.accounts)?;
+    run_with_config("systemd-sysusers", &[], &setup.accounts)?;
     for name in &setup.configuration {
         let original = |root: &Path| root.join("usr/share/quorate/etc").join(name);
         if !original(root).exists() {
             continue;
         }
-        copy(&original(root), &Path::new("/etc").join(name), before.map(original).as_deref())?;
+        copy(&original(root), &Path::new("/etc").join(name), previous_root.map(original).as_deref())?;
     }
-    declared("systemd-tmpfiles", &["--create"], &setup.directories)
+    run_with_config("systemd-tmpfiles", &["--create"], &setup.directories)
 }
 
 /// Creates the engine's initial data. This takes seconds, so it has its own lock and other engines do not wait.
@@ -267,31 +271,31 @@ fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
         }
         return Ok(());
     }
-    if let Ok(there) = fs::symlink_metadata(to) {
+    if let Ok(existing) = fs::symlink_metadata(to) {
         let untouched = before.is_some_and(|before| fs::read(before).ok() == fs::read(to).ok());
-        // A package's script refers to files of its own version, as does the one that upgrades a server's tables.
-        let untouched = untouched || (there.permissions().mode() & 0o100 != 0 && is_unmodified(to));
-        if !(there.is_file() && kind.is_file() && untouched) {
+        // A package's script, such as the one that upgrades a server's tables, refers to files of its own version.
+        let untouched = untouched || (existing.permissions().mode() & 0o100 != 0 && is_unmodified(to));
+        if !(existing.is_file() && kind.is_file() && untouched) {
             return Ok(());
         }
     }
-    let made = if kind.is_symlink() {
+    let copied = if kind.is_symlink() {
         fs::read_link(from).and_then(|target| symlink(target, to))
     } else {
         fs::copy(from, to).map(|_| ())
     };
-    made.map_err(Error::file("cannot write", to))
+    copied.map_err(Error::file("cannot write", to))
 }
 
 /// Whether a file under `/etc` is unchanged since its package installed it.
 fn is_unmodified(path: &Path) -> bool {
     let Ok(content) = fs::read(path) else { return false };
     let sum = hex(&Md5::digest(content));
-    let noted = format!(" {} {sum}", path.display());
-    fs::read_to_string("/var/lib/dpkg/status").is_ok_and(|status| status.lines().any(|line| line == noted))
+    let dpkg_entry = format!(" {} {sum}", path.display());
+    fs::read_to_string("/var/lib/dpkg/status").is_ok_and(|status| status.lines().any(|line| line == dpkg_entry))
 }
 
-/// Removes all images. Nothing may be running in them.
+/// Removes all images. No process may be running in them.
 pub fn remove() -> Result<(), Error> {
     remove_wrappers(Path::new(PROGRAMS));
     clear(Path::new(ENGINES))?;
@@ -301,13 +305,13 @@ pub fn remove() -> Result<(), Error> {
 
 /// The roots of the complete and partial images in a directory. Other entries do not belong to Quorate.
 fn images(engines: &Path) -> Vec<PathBuf> {
-    let ours = |path: &PathBuf| {
+    let is_image = |path: &PathBuf| {
         let is_auxiliary =
             path.extension().is_some_and(|end| ["part", "new", verity::FILES].iter().any(|own| end == *own));
         !path.is_symlink() && (is_auxiliary || path.join(DESCRIPTION).exists())
     };
     let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
-    paths.filter(ours).map(|path| path.with_extension("")).collect()
+    paths.filter(is_image).map(|path| path.with_extension("")).collect()
 }
 
 /// Removes an image, including its partial files.

@@ -14,8 +14,10 @@ const LOADER: &str = if cfg!(target_arch = "aarch64") { "ld-linux-aarch64.so.1" 
 
 /// The command line that starts a program of the image at `root`; `None` if the image lacks it.
 pub(super) fn loader_command(root: &Path, name: &str) -> Option<Vec<String>> {
-    let path =
-        ["usr/bin", "usr/sbin"].map(|place| root.join(place).join(name)).into_iter().find(|path| path.exists())?;
+    let path = ["usr/bin", "usr/sbin"]
+        .map(|directory| root.join(directory).join(name))
+        .into_iter()
+        .find(|path| path.exists())?;
     let libraries = format!("{}/usr/lib/{ARCH}-linux-gnu", root.display());
     let loader = format!("{libraries}/{LOADER}");
     Some(
@@ -29,18 +31,18 @@ pub(super) fn loader_command(root: &Path, name: &str) -> Option<Vec<String>> {
 pub(super) fn install_wrappers() -> Result<(), Error> {
     create_public_dir(Path::new(PROGRAMS))?;
     for &name in TOOLS.iter() {
-        let place = Path::new(PROGRAMS).join(name);
-        let Some(words) = loader_command(Path::new(CURRENT), name) else {
+        let wrapper = Path::new(PROGRAMS).join(name);
+        let Some(argv) = loader_command(Path::new(CURRENT), name) else {
             // A wrapper left from the previous image would shadow the host's own program.
-            if fs::read_to_string(&place).is_ok_and(|text| text.contains(CURRENT)) {
-                fs::remove_file(&place).map_err(Error::file("cannot remove", &place))?;
+            if fs::read_to_string(&wrapper).is_ok_and(|text| text.contains(CURRENT)) {
+                fs::remove_file(&wrapper).map_err(Error::file("cannot remove", &wrapper))?;
             }
             continue;
         };
         let options = options_in_image(name);
-        let text = format!("#!/bin/sh\nexec {} \"$@\"{options}\n", words.join(" "));
-        if !fs::read(&place).is_ok_and(|there| there == text.as_bytes()) {
-            store::replace(&place, text.as_bytes(), 0o755)?;
+        let text = format!("#!/bin/sh\nexec {} \"$@\"{options}\n", argv.join(" "));
+        if !fs::read(&wrapper).is_ok_and(|existing| existing == text.as_bytes()) {
+            store::replace(&wrapper, text.as_bytes(), 0o755)?;
         }
     }
     Ok(())

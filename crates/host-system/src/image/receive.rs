@@ -17,7 +17,6 @@ use crate::{Error, command, selinux};
 
 /// Bytes unpacked between two flushes. The commits of a database on the same disk wait behind unflushed data.
 const FLUSH_BYTES: u64 = 8 << 20;
-/// Bytes per write.
 const WRITE_BYTES: usize = 256 << 10;
 
 /// Image data received before this host may be changed, by digest. It is lost when this process exits.
@@ -37,8 +36,8 @@ pub fn upload_progress(digest: &str) -> Result<(u64, bool), Error> {
     let in_memory = early_chunks().get(digest).map(|bytes| bytes.len() as u64);
     let bytes = in_memory.unwrap_or_else(|| fs::metadata(partial_file(digest)).map_or(0, |m| m.len()));
     // While the `.new` directory exists, the image has not passed its start test.
-    let tried = !directory(digest).with_extension("new").exists();
-    Ok((bytes, tried && condition(&directory(digest)) != Condition::Unusable))
+    let is_tested = !directory(digest).with_extension("new").exists();
+    Ok((bytes, is_tested && condition(&directory(digest)) != Condition::Unusable))
 }
 
 /// Stores the next chunk of an image of `size` bytes, and unpacks the image when it is complete.
@@ -47,48 +46,48 @@ pub fn receive(
     digest: &str,
     checksum: &str,
     size: u64,
-    at: u64,
+    offset: u64,
     data: &[u8],
 ) -> Result<(u64, bool), Error> {
     if digest.len() != 64 || !digest.bytes().all(|b| b.is_ascii_hexdigit()) {
         return Err(Error::Damaged("the image has no digest".to_owned()));
     }
-    let (path, bytes) = (partial_file(digest), at + data.len() as u64);
+    let (path, bytes) = (partial_file(digest), offset + data.len() as u64);
     create_public_dir(Path::new(ENGINES))?;
     // The helper of an interrupted run may still be unpacking.
-    let turn = File::open(ENGINES).and_then(|directory| directory.lock().map(|()| directory));
-    let _guard = turn.map_err(Error::file("cannot lock", ENGINES))?;
-    let (here, whole) = upload_progress(digest)?;
-    if whole || here < at {
-        return Ok((here, whole));
+    let locked = File::open(ENGINES).and_then(|directory| directory.lock().map(|()| directory));
+    let _guard = locked.map_err(Error::file("cannot lock", ENGINES))?;
+    let (received, is_ready) = upload_progress(digest)?;
+    if is_ready || received < offset {
+        return Ok((received, is_ready));
     }
-    let mut begun = early_chunks().remove(digest).filter(|begun| begun.len() as u64 == at);
-    begun.iter_mut().for_each(|begun| begun.extend_from_slice(data));
-    let (at, data) = begun.as_deref().map_or((at, data), |all| (0, all));
-    if at == 0
+    let mut buffered = early_chunks().remove(digest).filter(|buffered| buffered.len() as u64 == offset);
+    buffered.iter_mut().for_each(|buffered| buffered.extend_from_slice(data));
+    let (offset, data) = buffered.as_deref().map_or((offset, data), |all| (0, all));
+    if offset == 0
         && let Some(note) = space_error(size, free_bytes()?)
     {
         return Err(Error::Noted(note));
     }
-    if at == 0 && bytes == size {
+    if offset == 0 && bytes == size {
         return verify_and_install(store, digest, checksum, io::Cursor::new(data)).map(|()| (bytes, true));
     }
     let write = || -> io::Result<File> {
         let file = File::options().create(true).truncate(false).read(true).write(true).open(&path)?;
         // Avoids a needless truncation: ext4 immediately flushes a file that was truncated to zero.
-        if file.metadata()?.len() != at {
-            file.set_len(at)?;
+        if file.metadata()?.len() != offset {
+            file.set_len(offset)?;
         }
-        file.write_all_at(data, at).map(|()| file)
+        file.write_all_at(data, offset).map(|()| file)
     };
     let written = write().map_err(Error::file("cannot write", &path));
     if written.is_ok() && bytes < size {
         return Ok((bytes, false));
     }
-    let taken = written.and_then(|file| verify_and_install(store, digest, checksum, file));
+    let installed = written.and_then(|file| verify_and_install(store, digest, checksum, file));
     // Removed whether it was complete, damaged or filled the disk. A retry starts from the beginning.
     let _ = fs::remove_file(&path);
-    taken.map(|()| (bytes, true))
+    installed.map(|()| (bytes, true))
 }
 
 fn partial_file(digest: &str) -> PathBuf {
@@ -108,9 +107,9 @@ fn verify_and_install(store: &Store, digest: &str, checksum: &str, mut file: imp
     }
     let (root, staging) = (directory(digest), directory(digest).with_extension("new"));
     let _ = fs::remove_dir_all(&staging);
-    // Engines may run in the root of a damaged copy.
-    let repairs = in_use(store)?.contains(&root);
-    let make = || -> Result<(), Error> {
+    // An image that is in use is being repaired. Engines may run in its root, so a failure must not remove it.
+    let is_repair = in_use(store)?.contains(&root);
+    let install = || -> Result<(), Error> {
         let throttle = store.manifest()?.is_some();
         create_public_dir(&staging)?;
         unpack(file, &staging, throttle).map_err(Error::file("cannot unpack to", &staging))?;
@@ -119,23 +118,23 @@ fn verify_and_install(store: &Store, digest: &str, checksum: &str, mut file: imp
         selinux::relabel(&staging)?;
         install_unpacked(digest, &staging, throttle)
     };
-    let made = make();
+    let installed = install();
     let _ = fs::remove_dir_all(&staging);
-    if made.is_err() && !repairs {
+    if installed.is_err() && !is_repair {
         let _ = discard(&root);
     }
     // After a repair, the previous image is still the rollback target.
-    made.and_then(|()| if repairs { Ok(()) } else { prune(store, digest) })
+    installed.and_then(|()| if is_repair { Ok(()) } else { prune(store, digest) })
 }
 
 /// Mounts the image under dm-verity if a program can start from that mount, and otherwise uses the unpacked files.
 fn install_unpacked(digest: &str, unpacked: &Path, throttle: bool) -> Result<(), Error> {
     let root = directory(digest);
     let (from, to) = (unpacked.join("usr"), root.join("usr"));
-    let starts = || run_in(digest, &["true".to_owned()]);
+    let test_start = || run_in(digest, &["true".to_owned()]);
     create_skeleton(&root)?;
     let mounted = verity::mount(unpacked, &root, free_bytes()?, throttle);
-    match mounted.and_then(|mounted| mounted.then(starts).transpose()) {
+    match mounted.and_then(|mounted| mounted.then(test_start).transpose()) {
         Ok(Some(())) if condition(&root) == Condition::Verified => return Ok(()),
         Ok(_) => {}
         Err(error) => {
@@ -148,13 +147,13 @@ fn install_unpacked(digest: &str, unpacked: &Path, throttle: bool) -> Result<(),
     verity::remove(&root)?;
     let _ = fs::remove_dir_all(&to);
     fs::rename(&from, &to).map_err(Error::file("cannot move the image to", &root))?;
-    starts().map_err(|error| {
-        let said = if let Error::Command { outcome, message, .. } = error {
+    test_start().map_err(|error| {
+        let reason = if let Error::Command { outcome, message, .. } = error {
             format!("{outcome}: {message}")
         } else {
             error.to_string()
         };
-        Error::Noted(Note::new("engines-do-not-run").with("directory", ENGINES).with("error", said))
+        Error::Noted(Note::new("engines-do-not-run").with("directory", ENGINES).with("error", reason))
     })
 }
 
@@ -166,7 +165,7 @@ fn unpack(packed: impl Read, to: &Path, throttle: bool) -> io::Result<()> {
         // Large files are synced in the background while the next ones are unpacked.
         let (written, large) = mpsc::channel::<File>();
         let flushing = scope.spawn(move || large.into_iter().try_for_each(|file| file.sync_data()));
-        let (mut flushed, mut piece, zeros) = (0, vec![0; WRITE_BYTES], vec![0; WRITE_BYTES]);
+        let (mut flushed, mut buffer, zeros) = (0, vec![0; WRITE_BYTES], vec![0; WRITE_BYTES]);
         for entry in archive.entries()? {
             let mut entry = entry?;
             if throttle && entry.raw_file_position() > flushed + FLUSH_BYTES {
@@ -179,13 +178,13 @@ fn unpack(packed: impl Read, to: &Path, throttle: bool) -> io::Result<()> {
             }
             // The `tar` crate writes a few kilobytes at a time, and creates no sparse files.
             let file = File::create_new(entry_destination(to, &entry.path()?)?)?;
-            for at in (0..entry.size()).step_by(WRITE_BYTES) {
-                let piece = &mut piece[..(entry.size() - at).min(WRITE_BYTES as u64) as usize];
-                entry.read_exact(piece)?;
-                if *piece != *zeros {
-                    file.write_all_at(piece, at)?;
+            for offset in (0..entry.size()).step_by(WRITE_BYTES) {
+                let buffer = &mut buffer[..(entry.size() - offset).min(WRITE_BYTES as u64) as usize];
+                entry.read_exact(buffer)?;
+                if *buffer != *zeros {
+                    file.write_all_at(buffer, offset)?;
                 }
-                if throttle && at > 0 && at.is_multiple_of(FLUSH_BYTES) {
+                if throttle && offset > 0 && offset.is_multiple_of(FLUSH_BYTES) {
                     file.sync_data()?;
                 }
             }
@@ -198,7 +197,7 @@ fn unpack(packed: impl Read, to: &Path, throttle: bool) -> io::Result<()> {
     })
 }
 
-/// The root cause. The `tar` crate's own message names the file, but not what went wrong.
+/// The `tar` crate's own message has the file name, but not the cause.
 fn root_cause(error: io::Error) -> io::Error {
     let causes = std::iter::successors(Some(&error as &dyn std::error::Error), |error| error.source());
     io::Error::new(error.kind(), causes.last().map(ToString::to_string).unwrap_or_default())
@@ -221,16 +220,16 @@ fn in_use(store: &Store) -> Result<Vec<PathBuf>, Error> {
 
 /// Removes all images except the new one and those that the host's engines use, which are the rollback target.
 fn prune(store: &Store, new: &str) -> Result<(), Error> {
-    let stays = [in_use(store)?, vec![directory(new)]].concat();
-    images(Path::new(ENGINES)).iter().filter(|root| !stays.contains(root)).try_for_each(|root| discard(root))
+    let kept = [in_use(store)?, vec![directory(new)]].concat();
+    images(Path::new(ENGINES)).iter().filter(|root| !kept.contains(root)).try_for_each(|root| discard(root))
 }
 
 /// Creates the mount points for the host's directories, and the symlinks into `/usr`.
 fn create_skeleton(root: &Path) -> Result<(), Error> {
     create_public_dir(root)?;
     for path in BIND_MOUNTS.iter().chain(&["/dev", "/proc", "/sys", "/tmp"]) {
-        let place = root.join(path.trim_start_matches('/'));
-        fs::create_dir_all(&place).map_err(Error::file("cannot create the directory", &place))?;
+        let mount_point = root.join(path.trim_start_matches('/'));
+        fs::create_dir_all(&mount_point).map_err(Error::file("cannot create the directory", &mount_point))?;
     }
     for name in INTO_USR {
         let link = root.join(name);
@@ -246,7 +245,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_of_any_size_are_unpacked_and_none_through_a_link() {
+    fn unpack_handles_any_file_size_and_rejects_symlink_traversal() {
         for (size, byte, throttle) in
             [(1, 7, false), (WRITE_BYTES, 7, false), (2 * WRITE_BYTES, 0, false), (FLUSH_BYTES as usize + 1, 7, true)]
         {

@@ -21,7 +21,7 @@ use crate::{Error, mounts, selinux, store};
 
 /// The extension of the directory next to an image's root, which contains the filesystem and its hashes.
 pub(super) const FILES: &str = "verity";
-/// An operator who wants ordinary files masks this unit.
+/// Masking this unit disables dm-verity.
 const TEMPLATE: &str = "quorate-engines@.service";
 /// The host's programs that can open an image. The image's own `veritysetup` is not available until it is open.
 const OPENERS: [&str; 2] = ["/usr/lib/systemd/systemd-veritysetup", "/lib/systemd/systemd-veritysetup"];
@@ -62,24 +62,25 @@ pub(super) fn is_removed_copy_open(root: &Path) -> bool {
 /// The program with which this host could open an image early in every boot.
 fn opener() -> Option<&'static str> {
     let opener = OPENERS.into_iter().find(|path| Path::new(path).exists())?;
-    let succeeds = |program, words: &[&str]| command::succeed(program, words, DEFAULT_TIMEOUT).ok();
+    let succeeds = |program, args: &[&str]| command::succeed(program, args, DEFAULT_TIMEOUT).ok();
     if unit_file(TEMPLATE).is_symlink() || succeeds("systemd-detect-virt", &["--container"]).is_some() {
         return None;
     }
-    let disk = succeeds("findmnt", &["--mtab", "--noheadings", "--output=FSTYPE,OPTIONS", "--target", ENGINES])?.stdout;
-    let local = ["ext", "xfs", "btrfs"].iter().any(|kind| disk.starts_with(kind)) && !disk.contains("_netdev");
+    let filesystem =
+        succeeds("findmnt", &["--mtab", "--noheadings", "--output=FSTYPE,OPTIONS", "--target", ENGINES])?.stdout;
+    let local =
+        ["ext", "xfs", "btrfs"].iter().any(|kind| filesystem.starts_with(kind)) && !filesystem.contains("_netdev");
     (local && succeeds("modprobe", &["--all", "loop", "dm-verity", "ext4"]).is_some()).then_some(opener)
 }
 
 fn run(root: &Path, program: &str, arguments: &[&str]) -> Result<String, Error> {
-    let words = loader_command(root, program).ok_or_else(|| Error::Damaged(format!("the image has no {program}")))?;
+    let argv = loader_command(root, program).ok_or_else(|| Error::Damaged(format!("the image has no {program}")))?;
     // The host's settings may name features that this mke2fs does not know.
-    let words = std::iter::once("MKE2FS_CONFIG=/dev/null").chain(words.iter().map(String::as_str));
-    command::succeed("env", &words.chain(arguments.iter().copied()).collect::<Vec<_>>(), SETUP_TIMEOUT)
+    let argv = std::iter::once("MKE2FS_CONFIG=/dev/null").chain(argv.iter().map(String::as_str));
+    command::succeed("env", &argv.chain(arguments.iter().copied()).collect::<Vec<_>>(), SETUP_TIMEOUT)
         .map(|output| output.stdout)
 }
 
-/// The inodes and blocks that a tree needs.
 fn measure(path: &Path) -> io::Result<(u64, u64)> {
     let own = fs::symlink_metadata(path)?;
     let (mut inodes, mut blocks) = (1, own.len().div_ceil(BLOCK) + 1);
@@ -106,8 +107,8 @@ fn seal(unpacked: &Path, files: &Path, free: u64, throttle: bool) -> Result<Opti
     File::create(&data).and_then(|file| file.set_len(blocks * BLOCK)).map_err(Error::file("cannot write", &data))?;
     let layout =
         format!("-q -F -b {BLOCK} -I 256 -m 0 -N {} -O none,extent,ext_attr,filetype,sparse_super", inodes + 64);
-    let words: Vec<_> = layout.split(' ').chain(throttle.then_some("-D")).chain(["-d", &tree, &data]).collect();
-    run(unpacked, "mke2fs", &words)?;
+    let args: Vec<_> = layout.split(' ').chain(throttle.then_some("-D")).chain(["-d", &tree, &data]).collect();
+    run(unpacked, "mke2fs", &args)?;
     let stdout = run(unpacked, "veritysetup", &["format", &data, &hashes])?;
     Ok(stdout.lines().find_map(|line| line.strip_prefix("Root hash:")).map(|hash| hash.trim().to_owned()))
 }
@@ -151,7 +152,7 @@ pub(super) fn mount(unpacked: &Path, root: &Path, free: u64, throttle: bool) -> 
 /// Adapts the unit of an image to a host with an SELinux policy, which may be enforced now or later.
 ///
 /// Through `env`, veritysetup runs as a third-party service, and not in systemd's own domain. It must not wait for udev,
-/// whose `dmsetup` may be denied the semaphore by which it would answer. A filesystem that was created while SELinux was
+/// whose `dmsetup` may be denied the semaphore that signals completion. A filesystem that was created while SELinux was
 /// disabled has no labels, and being read-only it never gets any.
 fn for_selinux(unit: &str) -> String {
     let adapt = |line: &str| match line.split_once('/') {
@@ -195,7 +196,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_unit_is_adapted_to_selinux_once() {
+    fn adapting_a_unit_to_selinux_is_idempotent() {
         let unit = include_str!("verity.service")
             .replace("{opener}", OPENERS[0])
             .replace("{closer}", "/opt/ld.so --argv0 veritysetup /opt/veritysetup");

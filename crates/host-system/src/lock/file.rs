@@ -10,7 +10,7 @@ use crate::Error;
 use crate::store::Store;
 
 const NAME: &str = "lock.json";
-/// The releases that show this text call the file damaged, and cannot translate it.
+/// Earlier releases show this text untranslated, in an error that reports the file as damaged.
 const NOTICE: &str = "This cluster needs a newer quorate. Upgrade quorate; this file is intact, do not delete it. \
                       此集群需要更新版本的 quorate。请升级 quorate；此文件完好，请勿删除。";
 
@@ -18,7 +18,7 @@ const NOTICE: &str = "This cluster needs a newer quorate. Upgrade quorate; this 
 #[serde(untagged)]
 enum LockFile {
     Compatible(LockState),
-    /// `token` is [`NOTICE`], where earlier releases expect a number.
+    /// `token` is [`UPGRADE_NOTICE`], where earlier releases expect a number.
     Restricted {
         token: String,
         lock: LockState,

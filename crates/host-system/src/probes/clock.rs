@@ -18,7 +18,6 @@ const MAX_OFFSET: f64 = 0.5;
 const EPOCH: u64 = 2_208_988_800;
 /// The first byte of a request: version 4, client mode.
 const CLIENT_REQUEST: u8 = 0x23;
-/// A second in NTP's timestamps.
 const SECOND: f64 = 4_294_967_296.0;
 
 /// The reply of a synchronised server.
@@ -31,8 +30,8 @@ struct Sample {
 
 pub fn probe_offset(own: SocketAddr, sources: &[SocketAddr]) -> ProbeResult {
     let (own, others) = std::thread::scope(|scope| {
-        let asked: Vec<_> = sources.iter().map(|source| scope.spawn(|| query(*source, SOURCE_TIMEOUT))).collect();
-        (query(own, PROBE_TIMEOUT), asked.into_iter().filter_map(|thread| thread.join().ok()?.ok()?).collect())
+        let threads: Vec<_> = sources.iter().map(|source| scope.spawn(|| query(*source, SOURCE_TIMEOUT))).collect();
+        (query(own, PROBE_TIMEOUT), threads.into_iter().filter_map(|thread| thread.join().ok()?.ok()?).collect())
     });
     assess_samples(own, others)
 }
@@ -45,10 +44,10 @@ fn assess_samples(own: io::Result<Option<Sample>>, mut all: Vec<Sample>) -> Prob
     all.extend(own);
     all.sort_by(|a, b| a.ahead.abs().total_cmp(&b.ahead.abs()));
     let ahead = all.get(all.len() / 2).map_or(0.0, |sample| sample.ahead);
-    let off = Note::new(if ahead > 0.0 { "time-ahead" } else { "time-behind" });
+    let offset_note = Note::new(if ahead > 0.0 { "time-ahead" } else { "time-behind" });
     let seen = match (ahead.abs(), own) {
         // Also if the local server is unsynchronised, as chrony is after the clock has been set.
-        (seconds, _) if seconds > MAX_OFFSET => ProbeResult::bad(off.with("seconds", format!("{seconds:.1}"))),
+        (seconds, _) if seconds > MAX_OFFSET => ProbeResult::bad(offset_note.with("seconds", format!("{seconds:.1}"))),
         (_, Some(_)) => ProbeResult::good(),
         (_, None) => return ProbeResult::bad(Note::new("time-no-source")),
     };
@@ -73,13 +72,13 @@ fn query(server: SocketAddr, limit: Duration) -> io::Result<Option<Sample>> {
     Ok(parse_reply(&packet, sent, now()))
 }
 
-fn parse_reply(packet: &[u8; 48], sent: u64, back: u64) -> Option<Sample> {
+fn parse_reply(packet: &[u8; 48], sent: u64, received: u64) -> Option<Sample> {
     let stamp = |at: usize| Some(u64::from_be_bytes(packet.get(at..at + 8)?.try_into().ok()?));
     let (leap, stratum) = (packet[0] >> 6, packet[1]);
     // Differences stay correct after 2036, when NTP seconds wrap around.
-    let after = |ours: u64, theirs: u64| ours.wrapping_sub(theirs).cast_signed() as f64 / SECOND;
+    let difference = |local: u64, remote: u64| local.wrapping_sub(remote).cast_signed() as f64 / SECOND;
     // The true offset is between these two. The one nearest zero is used, because a busy host may read the reply late.
-    let ahead = after(sent, stamp(32)?).max(0.0).min(after(back, stamp(40)?));
+    let ahead = difference(sent, stamp(32)?).max(0.0).min(difference(received, stamp(40)?));
     (leap != 3 && stratum != 0 && stamp(24)? == sent).then_some(Sample { stratum, ahead })
 }
 
@@ -99,13 +98,13 @@ mod tests {
     }
 
     /// A server that is `later` seconds ahead, and replies to one request.
-    fn server(later: i64, leap: u8) -> SocketAddr {
+    fn server(offset: i64, leap: u8) -> SocketAddr {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         let address = socket.local_addr().unwrap();
         std::thread::spawn(move || {
             let mut packet = [0; 48];
             let (_, client) = socket.recv_from(&mut packet).unwrap();
-            let time = now().wrapping_add_signed(later << 32).to_be_bytes();
+            let time = now().wrapping_add_signed(offset << 32).to_be_bytes();
             packet.copy_within(40..48, 24);
             packet[..2].copy_from_slice(&[leap << 6 | 0x24, 10]);
             packet[32..].copy_from_slice(&[time, time].concat());
@@ -119,14 +118,14 @@ mod tests {
     }
 
     #[test]
-    fn a_reply_read_late_is_not_an_offset() {
+    fn a_delayed_ntp_reply_is_not_reported_as_an_offset() {
         let (sent, mut packet) = (now(), [0x24; 48]);
         packet[24..].copy_from_slice(&[sent.to_be_bytes(); 3].concat());
         assert_eq!(parse_reply(&packet, sent, sent + (5 << 32)).map(|sample| sample.ahead), Some(0.0));
     }
 
     #[test]
-    fn the_majority_of_responding_servers_decides() {
+    fn the_majority_of_responding_ntp_servers_determines_the_offset() {
         const YEAR: i64 = 365 * 86_400;
         let closed = UdpSocket::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         assert_eq!(note_code(server(0, 0), &[server(0, 0), server(YEAR, 0)]), "", "that one is wrong");

@@ -1,4 +1,4 @@
-//! How long certificates remain valid.
+//! Probes of certificate expiry.
 
 use std::fs;
 use std::path::{Path, PathBuf};

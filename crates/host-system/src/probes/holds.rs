@@ -17,15 +17,15 @@ pub fn holds(held: IpAddr) -> bool {
 pub fn address(address: IpAddr) -> ProbeResult {
     match nix::ifaddrs::getifaddrs() {
         Ok(mut interfaces) => {
-            let here = interfaces.find(|i| {
+            let holder = interfaces.find(|i| {
                 let Some(found) = i.address.as_ref() else { return false };
                 let v4 = found.as_sockaddr_in().map(|a| IpAddr::V4(a.ip()));
                 let v6 = found.as_sockaddr_in6().map(|a| IpAddr::V6(a.ip()));
                 v4.or(v6) == Some(address)
             });
-            let seen = ProbeResult::good().reading(reading::HOLDS, reading::yes_or_no(here.is_some()));
+            let seen = ProbeResult::good().reading(reading::HOLDS, reading::yes_or_no(holder.is_some()));
             let seen = seen.reading(reading::ADDRESS, address);
-            match here {
+            match holder {
                 Some(interface) => seen.reading("interface", interface.interface_name),
                 None => seen,
             }
@@ -38,13 +38,13 @@ pub fn address(address: IpAddr) -> ProbeResult {
     }
 }
 
-/// Virtual IPs are put on the interface that had the host's own address when they were configured. Installers move that
-/// address to a bridge (CP-3).
-pub fn interface(own: IpAddr, named_in: &Path) -> ProbeResult {
-    let Some((interface, text)) = interface_of(own).zip(std::fs::read_to_string(named_in).ok()) else {
+/// Warns if the host's address has moved to an interface that `config_file` does not mention. Virtual IPs use the
+/// interface that had that address when they were configured, and installers may move it to a bridge.
+pub fn interface(own: IpAddr, config_file: &Path) -> ProbeResult {
+    let Some((interface, text)) = interface_of(own).zip(std::fs::read_to_string(config_file).ok()) else {
         return ProbeResult::good();
     };
-    let named = text.split(|c: char| c.is_whitespace() || c == '"').any(|word| word == interface);
+    let is_configured = text.split(|c: char| c.is_whitespace() || c == '"').any(|word| word == interface);
     let moved = || Note::new("interface-moved").with("address", own).with("interface", &interface);
-    ProbeResult { note: (!named).then(moved), ..ProbeResult::good() }
+    ProbeResult { note: (!is_configured).then(moved), ..ProbeResult::good() }
 }

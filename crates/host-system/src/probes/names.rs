@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use net::probes::ProbeResult;
 use wire::Note;
 
-/// Limits the missing names in a report: without the block, the name of every host is missing.
+/// Limits the missing names in a report: without Quorate's block, the name of every host is missing.
 const MAX_REPORTED_NAMES: usize = 3;
 
 pub fn probe_hosts_file(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
@@ -16,12 +16,12 @@ pub fn probe_hosts_file(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
     find_mismatch(&String::from_utf8_lossy(&bytes), addresses).map_or_else(ProbeResult::good, ProbeResult::bad)
 }
 
-/// Whether the file has this name at all.
+/// Whether `/etc/hosts` has an entry for this name.
 pub fn is_listed(name: &str) -> bool {
     lists(&String::from_utf8_lossy(&fs::read(components::HOSTS_FILE).unwrap_or_default()), name)
 }
 
-/// Every agent repeats this, and the file has a line for every host. So only the lines that contain the name are parsed.
+/// Parses only lines that contain the name: every agent calls this repeatedly, and the file has a line per host.
 fn lists(text: &str, name: &str) -> bool {
     let text = text.to_ascii_lowercase();
     text.lines().any(|line| line.contains(name) && entries(line).contains_key(name))
@@ -83,12 +83,18 @@ mod tests {
     #[test]
     fn a_name_must_resolve_only_to_its_address() {
         let addresses = [("db.demo".to_owned(), "10.0.0.101".parse().unwrap())].into();
-        let said = |text: &str| find_mismatch(text, &addresses).map(|note| note.to_string()).unwrap_or_default();
-        assert_eq!(said("# 10.0.0.9 db.demo\n10.0.0.8 a # db.demo\nfd00::1 db.demo\n10.0.0.101\tx db.demo\r\n"), "");
-        assert_eq!(said("10.0.0.101 old.db.demo\n"), "names-missing names=db.demo");
-        assert_eq!(said("\n10.0.0.9 db.demo\n"), "name-astray address=10.0.0.101 found=10.0.0.9 line=2 name=db.demo");
+        let mismatch = |text: &str| find_mismatch(text, &addresses).map(|note| note.to_string()).unwrap_or_default();
         assert_eq!(
-            said("10.0.0.9 DB.demo\n10.0.0.101 db.demo\n"),
+            mismatch("# 10.0.0.9 db.demo\n10.0.0.8 a # db.demo\nfd00::1 db.demo\n10.0.0.101\tx db.demo\r\n"),
+            ""
+        );
+        assert_eq!(mismatch("10.0.0.101 old.db.demo\n"), "names-missing names=db.demo");
+        assert_eq!(
+            mismatch("\n10.0.0.9 db.demo\n"),
+            "name-astray address=10.0.0.101 found=10.0.0.9 line=2 name=db.demo"
+        );
+        assert_eq!(
+            mismatch("10.0.0.9 DB.demo\n10.0.0.101 db.demo\n"),
             "name-twice address=10.0.0.101 found=10.0.0.9 line=1 name=db.demo"
         );
     }

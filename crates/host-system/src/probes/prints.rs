@@ -7,16 +7,16 @@ use wire::Note;
 
 use crate::command;
 
-pub fn expected(run: &[String], input: Option<&Path>, prints: &str) -> ProbeResult {
-    let name = run.join(" ");
-    match command::run_argv_with_input_file(run, input, PROBE_TIMEOUT) {
-        Ok(output) if output.success && output.stdout.contains(prints) => {
-            let numbers = output.stdout.lines().filter_map(|line| line.split_once('='));
-            numbers.fold(ProbeResult::good(), |seen, (name, value)| seen.reading(name.trim(), value.trim()))
+pub fn expected(argv: &[String], input: Option<&Path>, expected_text: &str) -> ProbeResult {
+    let name = argv.join(" ");
+    match command::run_argv_with_input_file(argv, input, PROBE_TIMEOUT) {
+        Ok(output) if output.success && output.stdout.contains(expected_text) => {
+            let pairs = output.stdout.lines().filter_map(|line| line.split_once('='));
+            pairs.fold(ProbeResult::good(), |seen, (name, value)| seen.reading(name.trim(), value.trim()))
         }
         Ok(output) => {
-            let said = if output.success { &output.stdout } else { &output.stderr };
-            ProbeResult::bad(Note::new("command-says").with("command", name).with("said", net::sanitize_line(said)))
+            let text = if output.success { &output.stdout } else { &output.stderr };
+            ProbeResult::bad(Note::new("command-says").with("command", name).with("said", net::sanitize_line(text)))
         }
         Err(error) => ProbeResult::bad(Note::new("command-unanswered").with("command", name).with("error", error)),
     }
@@ -31,7 +31,7 @@ mod tests {
     }
 
     #[test]
-    fn the_output_decides_the_result_and_supplies_readings() {
+    fn command_output_determines_the_probe_result_and_readings() {
         let seen = expected(&list(&["printf", "state = ready\nentries=7\n"]), None, "ready");
         assert!(seen.ok && seen.readings["entries"] == "7" && seen.readings["state"] == "ready", "{seen:?}");
         let seen = expected(&list(&["echo", "starting"]), None, "ready");

@@ -19,14 +19,14 @@ static ACTIVE: Mutex<BTreeMap<String, (String, Instant)>> = Mutex::new(BTreeMap:
 
 pub fn active(unit: &str) -> ProbeResult {
     // Read before systemd is queried, so that its reply is about this invocation or a later one.
-    let start = invocation(unit);
-    if is_cached(unit, start.as_deref()) {
+    let invocation_id = invocation(unit);
+    if is_cached(unit, invocation_id.as_deref()) {
         return ProbeResult::good().reading("state", "active");
     }
-    let result = assess_state(unit, state(unit), || start.is_some() && invocation(unit) == start);
+    let result = assess_state(unit, state(unit), || invocation_id.is_some() && invocation(unit) == invocation_id);
     // Also after a timeout: starting `systemctl` in every round would keep a busy host busy.
-    if let Some(start) = start.filter(|_| result.ok) {
-        lock().insert(unit.to_owned(), (start, Instant::now()));
+    if let Some(invocation_id) = invocation_id.filter(|_| result.ok) {
+        lock().insert(unit.to_owned(), (invocation_id, Instant::now()));
     }
     result
 }
@@ -66,15 +66,16 @@ fn invocation(unit: &str) -> Option<String> {
     processes::runs(unit).then(|| invocation.to_string_lossy().into_owned())
 }
 
-fn is_cached(unit: &str, start: Option<&str>) -> bool {
-    lock().get(unit).is_some_and(|(of, at)| start == Some(of.as_str()) && at.elapsed() < CACHE_TTL)
+fn is_cached(unit: &str, invocation_id: Option<&str>) -> bool {
+    lock()
+        .get(unit)
+        .is_some_and(|(cached_id, at)| invocation_id == Some(cached_id.as_str()) && at.elapsed() < CACHE_TTL)
 }
 
 fn lock() -> std::sync::MutexGuard<'static, BTreeMap<String, (String, Instant)>> {
     ACTIVE.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// systemd's ActiveState.
 pub fn state(unit: &str) -> Result<String, crate::Error> {
     // `is-active` exits with an error for every state except "active", so only its output is used.
     command::run("systemctl", &["is-active", "--", unit], PROBE_TIMEOUT).map(|o| o.stdout.trim().to_owned())
@@ -85,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_unit_must_run_only_once_it_is_installed() {
+    fn a_unit_that_is_not_installed_passes_the_probe() {
         let probe = |path: &str| active_if_installed("quorate-no-such.service", Path::new(path));
         let missing = probe("/no/such/configuration");
         assert!(missing.ok && missing.note.is_none() && missing.readings.contains_key(wire::NOT_INSTALLED));
@@ -93,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn running_processes_decide_only_if_systemd_does_not_answer() {
+    fn running_processes_pass_the_probe_only_if_systemctl_fails() {
         let unanswered = || Err(crate::Error::Damaged("timed out".to_owned()));
         assert!(assess_state("a.service", unanswered(), || true).ok);
         assert_eq!(assess_state("a.service", unanswered(), || false).note.unwrap().code, "unit-unknown");

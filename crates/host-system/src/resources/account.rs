@@ -15,7 +15,7 @@ use crate::{Error, command, names};
 static USERADD_LOCK: Mutex<()> = Mutex::new(());
 
 pub fn observe(name: &str) -> Difference {
-    let _one = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+    let _guard = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     if account_exists(name) { Difference::None } else { Difference::Missing }
 }
 
@@ -24,7 +24,7 @@ fn account_exists(name: &str) -> bool {
 }
 
 pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
-    let _one = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+    let _guard = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     if account_exists(name) {
         return Ok(());
     }
@@ -42,7 +42,7 @@ fn run(program: &str, arguments: &[&str]) -> Result<(), Error> {
 }
 
 pub fn observe_numbered(name: &str, id: AccountId) -> Difference {
-    let _one = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+    let _guard = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     match names::users().get(name) {
         None => Difference::Missing,
         Some(current) if *current == id => Difference::None,
@@ -50,7 +50,8 @@ pub fn observe_numbered(name: &str, id: AccountId) -> Difference {
     }
 }
 
-/// Creates or renumbers an account. The account itself changes last, so an interrupted run is repeated in full.
+/// Creates an account or changes its UID and GID. The account itself changes last, so an interrupted run is repeated in
+/// full.
 pub fn apply_numbered(
     store: &Store,
     cluster: &str,
@@ -59,10 +60,10 @@ pub fn apply_numbered(
     units: &[UnitTrigger],
 ) -> Result<(), Error> {
     // usermod refuses an account that has processes.
-    for touch in units.iter().filter(|touch| !unit::is_stopped(&touch.unit)) {
-        unit::systemctl("stop", &touch.unit)?;
+    for trigger in units.iter().filter(|trigger| !unit::is_stopped(&trigger.unit)) {
+        unit::systemctl("stop", &trigger.unit)?;
     }
-    let _one = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+    let _guard = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let (uid, gid) = (id.uid.to_string(), id.gid.to_string());
     let exists = account_exists(name);
     store.record_original(cluster, &format!("user:{name}"), || {
@@ -70,8 +71,8 @@ pub fn apply_numbered(
     })?;
     match names::number(names::GROUPS, name) {
         None => run("groupadd", &["--gid", &gid, name])?,
-        Some(former) if former != id.gid => {
-            regroup(store, former, id.gid)?;
+        Some(old_gid) if old_gid != id.gid => {
+            regroup(store, old_gid, id.gid)?;
             run("groupmod", &["--gid", &gid, name])?;
         }
         Some(_) => {}
@@ -84,7 +85,7 @@ pub fn apply_numbered(
     }
 }
 
-/// Keeps the service's secret files readable for it.
+/// Moves managed files to the new GID, so that the service can still read its secret files.
 fn regroup(store: &Store, from: u32, to: u32) -> Result<(), Error> {
     let entries = store.manifest()?.map(|manifest| manifest.entries).unwrap_or_default();
     for path in entries.iter().filter_map(|entry| entry.key.strip_prefix("file:")) {

@@ -1,4 +1,4 @@
-//! A marked block in a file that others write too.
+//! A marked block in a file that other programs also edit.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -119,19 +119,19 @@ mod tests {
 
     #[test]
     fn lines_outside_the_block_are_preserved() {
-        let theirs = "127.0.0.1 localhost\n";
-        let with = append_block(theirs, "demo", "10.0.0.1 a\n");
-        assert_eq!(split(&with, "demo").unwrap(), (theirs.to_owned(), Some("10.0.0.1 a\n".to_owned())));
-        let again = append_block(&split(&with, "demo").unwrap().0, "demo", "10.0.0.2 b\n");
-        assert_eq!(split(&again, "demo").unwrap().1.unwrap(), "10.0.0.2 b\n");
-        assert_eq!(split(&again, "other").unwrap(), (again.clone(), None));
+        let foreign = "127.0.0.1 localhost\n";
+        let text = append_block(foreign, "demo", "10.0.0.1 a\n");
+        assert_eq!(split(&text, "demo").unwrap(), (foreign.to_owned(), Some("10.0.0.1 a\n".to_owned())));
+        let updated = append_block(&split(&text, "demo").unwrap().0, "demo", "10.0.0.2 b\n");
+        assert_eq!(split(&updated, "demo").unwrap().1.unwrap(), "10.0.0.2 b\n");
+        assert_eq!(split(&updated, "other").unwrap(), (updated.clone(), None));
     }
 
     #[test]
     fn a_block_without_an_end_marker_is_rejected() {
-        let open = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin("demo"));
-        assert_eq!(split(&open, "demo"), None);
-        assert_eq!(split(&append_block(&open, "demo", "10.0.0.1 a\n"), "demo"), None);
+        let unterminated = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin("demo"));
+        assert_eq!(split(&unterminated, "demo"), None);
+        assert_eq!(split(&append_block(&unterminated, "demo", "10.0.0.1 a\n"), "demo"), None);
     }
 
     #[test]
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_without_a_last_newline_is_not_glued_to_the_block() {
+    fn a_missing_trailing_newline_is_added_before_the_block() {
         assert!(append_block("a", "m", "b\n").starts_with("a\n# quorate m: begin"));
     }
 }

@@ -17,8 +17,8 @@ pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
         return Ok(Difference::Missing);
     };
     // A chain that was issued before the root was included stays without it until it is renewed.
-    let root_of = pki::first_certificate(&wanted.root);
-    let text = text.strip_suffix(root_of).filter(|_| wanted.with_root && !root_of.is_empty()).unwrap_or(&text);
+    let root_pem = pki::first_certificate(&wanted.root);
+    let text = text.strip_suffix(root_pem).filter(|_| wanted.with_root && !root_pem.is_empty()).unwrap_or(&text);
     let mut changes = Vec::new();
     if !pki::key_matches(text, &secret) {
         changes.push(change("certificate", "of another key", "renewed"));
@@ -30,12 +30,12 @@ pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
     }
     let present = fs::read_to_string(&root).unwrap_or_default();
     if present != wanted.root {
-        let former = pki::split_certificates(&present).any(|root| !wanted.root.contains(root));
-        let new = pki::split_certificates(&wanted.root).any(|root| !present.contains(root));
+        let has_old_root = pki::split_certificates(&present).any(|root| !wanted.root.contains(root));
+        let lacks_new_root = pki::split_certificates(&wanted.root).any(|root| !present.contains(root));
         // The same roots in another order do not count as a root change.
-        let aspect = if former {
+        let aspect = if has_old_root {
             FORMER_ROOT
-        } else if new {
+        } else if lacks_new_root {
             "root"
         } else {
             "certificate"
@@ -76,10 +76,10 @@ pub fn apply(store: &Store, cluster: &str, wanted: &Certificate) -> Result<(), E
     for path in [&chain, &key, &root] {
         file::record_original(store, cluster, &format!("file:{}", path.display()), path)?;
     }
-    // The key last: a crash before it leaves a pair that does not match and is recreated.
+    // The key is written last. A crash before that leaves a mismatched pair, which the next run reissues.
     file::apply(store, cluster, &root, wanted.root.as_bytes(), "root", group, 0o644)?;
-    let handed_out = issued.chain.clone() + if wanted.with_root { pki::first_certificate(&wanted.root) } else { "" };
-    file::apply(store, cluster, &chain, handed_out.as_bytes(), "root", group, 0o644)?;
+    let full_chain = issued.chain.clone() + if wanted.with_root { pki::first_certificate(&wanted.root) } else { "" };
+    file::apply(store, cluster, &chain, full_chain.as_bytes(), "root", group, 0o644)?;
     file::apply(store, cluster, &key, issued.key.expose().as_bytes(), &wanted.owner, group, 0o400)
 }
 

@@ -19,16 +19,16 @@ pub struct CommandSetting<'r> {
     pub input: Option<&'r Secret>,
 }
 
-pub fn observe(shows: &[String], wanted: &str) -> Result<Difference, Error> {
-    let output = command::run_argv(shows, None, DEFAULT_TIMEOUT)?;
+pub fn observe(get_command: &[String], wanted: &str) -> Result<Difference, Error> {
+    let output = command::run_argv(get_command, None, DEFAULT_TIMEOUT)?;
     if !output.success {
         return Ok(Difference::Missing);
     }
-    let now = output.stdout.trim();
-    Ok(if now == wanted {
+    let current = output.stdout.trim();
+    Ok(if current == wanted {
         Difference::None
     } else {
-        differs(vec![change("prints", sanitize_line(now), sanitize_line(wanted))])
+        differs(vec![change("prints", sanitize_line(current), sanitize_line(wanted))])
     })
 }
 
@@ -53,12 +53,12 @@ pub fn apply(store: &Store, cluster: &str, resource: &CommandSetting<'_>) -> Res
 }
 
 /// Reverts the setting, and returns whether the command ran successfully.
-pub fn revert(unsets: &[String]) -> Result<bool, Error> {
-    if unsets.is_empty() {
+pub fn revert(unset_command: &[String]) -> Result<bool, Error> {
+    if unset_command.is_empty() {
         return Ok(false);
     }
     // A failure is ignored: the engine may already be gone, and the setting with it.
-    Ok(command::run_argv(unsets, None, DEFAULT_TIMEOUT).is_ok_and(|output| output.success))
+    Ok(command::run_argv(unset_command, None, DEFAULT_TIMEOUT).is_ok_and(|output| output.success))
 }
 
 #[cfg(test)]
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn the_error_names_a_missing_program() {
+    fn a_missing_program_is_reported_by_name() {
         let error = observe(&list(&["no-such-program", "x"]), "").unwrap_err().to_string();
         assert!(error.contains("no-such-program"), "{error}");
         assert!(observe(&[], "").is_err());

@@ -16,9 +16,9 @@ fn program(docker: bool) -> &'static str {
 }
 
 pub fn observe(reference: &str, docker: bool) -> Difference {
-    let asked =
+    let inspected =
         command::run(program(docker), &["inspect", "--type=image", "--format={{.Id}}", reference], DEFAULT_TIMEOUT);
-    if asked.is_ok_and(|output| output.success) { Difference::None } else { Difference::Missing }
+    if inspected.is_ok_and(|output| output.success) { Difference::None } else { Difference::Missing }
 }
 
 pub fn apply(reference: &str, archive: Option<&Path>, docker: bool) -> Result<(), Error> {
@@ -32,9 +32,9 @@ pub fn apply(reference: &str, archive: Option<&Path>, docker: bool) -> Result<()
         None if docker => command::succeed(runtime, &["pull", reference], FETCH_TIMEOUT),
         None => command::succeed(runtime, &["pull", "--quiet", reference], FETCH_TIMEOUT),
     };
-    let said = fetched.map_err(|error| failed(Note::new("container-image-failed").with("error", error)))?.stdout;
+    let stdout = fetched.map_err(|error| failed(Note::new("container-image-failed").with("error", error)))?.stdout;
     if observe(reference, docker).is_change() {
-        return Err(failed(Note::new("container-image-other").with("said", net::sanitize_line(&said))));
+        return Err(failed(Note::new("container-image-other").with("said", net::sanitize_line(&stdout))));
     }
     Ok(())
 }

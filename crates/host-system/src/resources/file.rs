@@ -32,10 +32,10 @@ pub fn set_owner(file: &fs::File, owner: &str, group: &str) -> Result<(), Error>
 }
 
 fn ids(owner: &str, group: &str) -> Result<(Uid, Gid), Error> {
-    let number = |list: &str, name: &str| name.parse().ok().or_else(|| names::number(list, name));
-    let uid = number(names::ACCOUNTS, owner)
+    let id = |file: &str, name: &str| name.parse().ok().or_else(|| names::number(file, name));
+    let uid = id(names::ACCOUNTS, owner)
         .ok_or_else(|| Error::Damaged(format!("the account {owner} does not exist on this host")))?;
-    let gid = number(names::GROUPS, group)
+    let gid = id(names::GROUPS, group)
         .ok_or_else(|| Error::Damaged(format!("the group {group} does not exist on this host")))?;
     Ok((Uid::from_raw(uid), Gid::from_raw(gid)))
 }
@@ -99,7 +99,7 @@ pub fn observe_directory(path: &Path, owner: &str, group: &str, mode: u32) -> Re
     Ok(differs(attributes(&metadata, owner, group, mode)))
 }
 
-/// Compares only owner and mode: for files whose content is not to be compared as text.
+/// Compares only the owner and mode, not the content.
 pub(crate) fn observe_attributes(path: &Path, owner: &str, mode: u32) -> Result<Difference, Error> {
     let Some(metadata) = metadata(path)? else { return Ok(Difference::Missing) };
     let (_, group) = owner_of(&metadata);
@@ -116,13 +116,13 @@ pub(super) fn metadata(path: &Path) -> Result<Option<fs::Metadata>, Error> {
 
 pub(super) fn attributes(metadata: &fs::Metadata, owner: &str, group: &str, mode: u32) -> Vec<wire::Change> {
     let mut changes = Vec::new();
-    let (now_owner, now_group) = owner_of(metadata);
-    if (now_owner.as_str(), now_group.as_str()) != (owner, group) {
-        changes.push(change("owner", format!("{now_owner}:{now_group}"), format!("{owner}:{group}")));
+    let (current_owner, current_group) = owner_of(metadata);
+    if (current_owner.as_str(), current_group.as_str()) != (owner, group) {
+        changes.push(change("owner", format!("{current_owner}:{current_group}"), format!("{owner}:{group}")));
     }
-    let now_mode = metadata.mode() & 0o7777;
-    if now_mode != mode {
-        changes.push(change("mode", format!("{now_mode:04o}"), format!("{mode:04o}")));
+    let current_mode = metadata.mode() & 0o7777;
+    if current_mode != mode {
+        changes.push(change("mode", format!("{current_mode:04o}"), format!("{mode:04o}")));
     }
     changes
 }
@@ -174,7 +174,6 @@ pub fn apply_directory(
     set_attributes(path, owner, group, mode)
 }
 
-/// Gives a directory this owner and mode.
 pub fn set_attributes(path: &Path, owner: &str, group: &str, mode: u32) -> Result<(), Error> {
     let directory = fs::File::open(path).map_err(Error::file("cannot open", path))?;
     set_owner(&directory, owner, group)?;
@@ -193,7 +192,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_diff_shows_neither_the_secret_nor_a_former_one() {
+    fn a_diff_redacts_current_and_previous_secrets() {
         let secret = |text: &str| Secret::new(text.to_owned());
         let pieces = [
             SecretPiece::Text("a\nkey=".into()),

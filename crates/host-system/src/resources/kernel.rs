@@ -1,4 +1,4 @@
-//! Kernel settings, live.
+//! Runtime kernel parameters (sysctl).
 
 use std::fs;
 use std::path::PathBuf;
@@ -20,8 +20,8 @@ fn read(key: &str) -> Result<String, Error> {
 }
 
 pub fn observe(key: &str, value: &str) -> Result<Difference, Error> {
-    let now = read(key)?;
-    Ok(if now == value { Difference::None } else { differs(vec![change("value", now, value)]) })
+    let current = read(key)?;
+    Ok(if current == value { Difference::None } else { differs(vec![change("value", current, value)]) })
 }
 
 pub fn apply(store: &Store, cluster: &str, key: &str, value: &str) -> Result<(), Error> {
@@ -29,7 +29,6 @@ pub fn apply(store: &Store, cluster: &str, key: &str, value: &str) -> Result<(),
     set(key, value)
 }
 
-/// Sets the live value.
 pub fn set(key: &str, value: &str) -> Result<(), Error> {
     let path = path(key);
     fs::write(&path, value).map_err(Error::file("cannot set the kernel setting", path))

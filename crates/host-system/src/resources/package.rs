@@ -27,25 +27,25 @@ pub fn observe(store: &Store, name: &str, newest: bool) -> Result<Difference, Er
         return Ok(Difference::Missing);
     }
     let newer = if newest { version(&status, name).zip(upgrade_version(name)) } else { None };
-    Ok(newer.map_or(Difference::None, |(here, newer)| differs(vec![change("version", here, newer)])))
+    Ok(newer.map_or(Difference::None, |(current, newer)| differs(vec![change("version", current, newer)])))
 }
 
-/// Refreshes the package lists.
 pub fn update() -> Result<String, String> {
     // Without `Error-Mode=any`, an unreachable source is not an error.
     let arguments = ["-q", "-o", "APT::Update::Error-Mode=any", "-o", "DPkg::Lock::Timeout=120", "update"];
-    let done = command::succeed("apt-get", &arguments, INSTALL_TIMEOUT).map_err(|e| e.to_string())?;
+    let output = command::succeed("apt-get", &arguments, INSTALL_TIMEOUT).map_err(|e| e.to_string())?;
     let lists = command::succeed("apt-get", &["indextargets"], command::DEFAULT_TIMEOUT).map_err(|e| e.to_string())?;
     if lists.stdout.trim().is_empty() {
         return Err("no package source is configured in /etc/apt".to_owned());
     }
-    Ok(done.stdout)
+    Ok(output.stdout)
 }
 
 /// The version that apt would upgrade an installed package to, if any.
 fn upgrade_version(name: &str) -> Option<String> {
     let arguments = ["-q", "--simulate", "--no-install-recommends", "install", "--", name];
-    let stdout = command::run("apt-get", &arguments, command::DEFAULT_TIMEOUT).ok().filter(|done| done.success)?.stdout;
+    let stdout =
+        command::run("apt-get", &arguments, command::DEFAULT_TIMEOUT).ok().filter(|output| output.success)?.stdout;
     parse_upgrade_version(&stdout, name)
 }
 
@@ -118,7 +118,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
             .map_err(failed)?;
     }
     if install(name).is_err() {
-        // The package lists may be empty, or name versions that the archive no longer has.
+        // The package lists may be empty, or list versions that the archive no longer has.
         let update = command::succeed("apt-get", &["-q", "update"], INSTALL_TIMEOUT);
         install(name).map_err(|error| failed(update.err().unwrap_or(error)))?;
     }
@@ -138,12 +138,13 @@ fn install(name: &str) -> Result<(), Error> {
         "DPkg::Options::=--force-confold",
     ];
     // Installing a new package must not remove an existing one.
-    let keep = versions(&[name.to_owned()]).is_empty().then_some("--no-remove");
+    let no_remove = versions(&[name.to_owned()]).is_empty().then_some("--no-remove");
     // A hold keeps the host's own upgrades from restarting an engine. This installation clears it, so it is restored.
     let held = command::run("apt-mark", &["showhold", name], command::DEFAULT_TIMEOUT)
         .is_ok_and(|o| !o.stdout.trim().is_empty());
-    let through = held.then_some("--allow-change-held-packages");
-    let args: Vec<&str> = OPTIONS.into_iter().chain(keep).chain(through).chain(["install", "--", name]).collect();
+    let allow_held = held.then_some("--allow-change-held-packages");
+    let args: Vec<&str> =
+        OPTIONS.into_iter().chain(no_remove).chain(allow_held).chain(["install", "--", name]).collect();
     let installed = command::succeed("apt-get", &args, INSTALL_TIMEOUT).map(drop);
     let held_again =
         if held { command::succeed("apt-mark", &["hold", name], command::DEFAULT_TIMEOUT).map(drop) } else { Ok(()) };
@@ -203,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn only_an_installed_package_counts() {
+    fn dpkg_status_parsing_ignores_removed_packages() {
         let status = "Package: etcd-server\nStatus: deinstall ok config-files\n\nPackage: haproxy\nStatus: install ok installed\n";
         assert!(!installed(status, "etcd-server"));
         assert!(installed(status, "haproxy"));

@@ -114,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_equivalences_of_the_administrator_are_kept() {
+    fn administrator_selinux_equivalences_are_preserved() {
         for (before, after) in [("", ""), ("/web /var/www", "/web /var/www\n"), ("# a\n/b /c\n", "# a\n/b /c\n")] {
             assert_eq!(missing_lines(before).len(), EQUIVALENCES.len());
             let applied = with_own_lines(before);

@@ -15,8 +15,8 @@ use crate::{Error, command, systemd};
 /// A unit's properties, as printed by `systemctl show`.
 pub type UnitProperties = BTreeMap<String, String>;
 
-/// A database stays `activating` throughout a state transfer, and extends systemd's timeout. The step's own limit for
-/// that, one hour, expires first.
+/// A database stays `activating` throughout a state transfer, and extends systemd's timeout. The step's own one-hour
+/// limit expires before this one.
 const START_TIMEOUT: Duration = Duration::from_secs(3700);
 
 pub fn compare(store: &Store, name: &str, unit: &UnitFacts, enabled: bool, active: bool) -> Result<Difference, Error> {
@@ -44,8 +44,8 @@ pub fn effect_name(effect: UnitEffect) -> &'static str {
 }
 
 /// A unit that is still starting counts as not running: its step waits for it.
-pub fn runs(active: &str) -> bool {
-    matches!(active, "active" | "reloading" | "refreshing")
+pub fn runs(state: &str) -> bool {
+    matches!(state, "active" | "reloading" | "refreshing")
 }
 
 /// An activating or deactivating unit is neither running nor stopped: it does not serve, but has its data open.
@@ -56,38 +56,38 @@ fn is_as_wanted(state: &str, active: bool) -> bool {
 /// Whether systemd reports the unit as fully stopped: not running, starting or stopping.
 pub fn is_stopped(name: &str) -> bool {
     // systemd keeps this link from before a service's first process starts until its last one has exited.
-    let noted = fs::symlink_metadata(format!("/run/systemd/units/invocation:{name}")).is_ok();
-    if name.ends_with(".service") && !noted {
+    let has_invocation = fs::symlink_metadata(format!("/run/systemd/units/invocation:{name}")).is_ok();
+    if name.ends_with(".service") && !has_invocation {
         return true;
     }
-    let shown = systemd::show(name);
-    let is = |property: &str, word: &str| shown.get(property).is_some_and(|s| s == word);
+    let properties = systemd::show(name);
+    let is = |property: &str, value: &str| properties.get(property).is_some_and(|s| s == value);
     is("LoadState", "not-found") || is("ActiveState", "inactive") || is("ActiveState", "failed")
 }
 
 /// Reloads systemd if necessary, and records the unit's original state in the manifest. Returns the unit's properties
-/// and facts. `shown` passes properties that the caller has already read.
+/// and facts. `properties` passes those that the caller has already read.
 pub fn prepare(
     store: &Store,
     cluster: &str,
     name: &str,
-    shown: Option<UnitProperties>,
+    properties: Option<UnitProperties>,
 ) -> Result<(UnitProperties, UnitFacts), Error> {
     // One caller at a time reloads systemd. Later callers find the reload already done.
     static RELOADING: Mutex<()> = Mutex::new(());
-    let _one = RELOADING.lock().unwrap_or_else(PoisonError::into_inner);
-    let shown = read_changed_units(name, shown)?;
-    let unit = systemd::facts_from_properties(name, &shown);
+    let _guard = RELOADING.lock().unwrap_or_else(PoisonError::into_inner);
+    let properties = read_changed_units(name, properties)?;
+    let unit = systemd::facts_from_properties(name, &properties);
     store.record_original(cluster, &format!("unit:{name}"), || {
         Ok(OriginalState::Unit { enabled: unit.enabled, active: runs(&unit.active) })
     })?;
-    Ok((shown, unit))
+    Ok((properties, unit))
 }
 
 /// Makes systemd read a drop-in that restarts nothing, so that it applies when the unit next starts for any reason.
 pub fn read_drop_in(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
     let unit_in = |directory: &str| path.parent()?.strip_prefix(directory).ok()?.to_str()?.strip_suffix(".d");
-    // These are for units of other components, or of the system, whose steps would not notice the change.
+    // Drop-ins in this directory are for units of other components or the system, whose steps would not notice them.
     if unit_in(wire::LOCAL_UNITS).is_some_and(|unit| systemd::unit(unit).exists) {
         return systemd::reload();
     }
@@ -115,25 +115,25 @@ pub fn mark_reload_pending() -> Result<(), Error> {
 }
 
 /// Reloads systemd if unit files were written, or if it does not know this unit.
-fn read_changed_units(name: &str, shown: Option<UnitProperties>) -> Result<UnitProperties, Error> {
-    let outdated = |shown: &UnitProperties| {
-        shown.get("NeedDaemonReload").is_some_and(|v| v == "yes")
-            || shown.get("LoadState").is_none_or(|v| v == "not-found")
+fn read_changed_units(name: &str, properties: Option<UnitProperties>) -> Result<UnitProperties, Error> {
+    let outdated = |properties: &UnitProperties| {
+        properties.get("NeedDaemonReload").is_some_and(|v| v == "yes")
+            || properties.get("LoadState").is_none_or(|v| v == "not-found")
     };
     // A unit with only the distribution's files ignores the marker; `NeedDaemonReload` covers changes by others.
-    let here = Path::new(DIRECTORY);
-    let written = here.join(name).exists() || here.join(format!("{name}.d")).exists();
+    let directory = Path::new(DIRECTORY);
+    let has_own_files = directory.join(name).exists() || directory.join(format!("{name}.d")).exists();
     // A write during the reload creates a new marker. If the helper dies during it, the renamed marker remains.
-    let noted = written
+    let is_marked = has_own_files
         && (fs::rename(RELOAD_PENDING, RELOAD_IN_PROGRESS).is_ok() || fs::exists(RELOAD_IN_PROGRESS).unwrap_or(false));
-    // Another caller may have reloaded systemd since `shown` was read.
-    let shown = shown.filter(|shown| !outdated(shown)).unwrap_or_else(|| systemd::show(name));
-    if noted || outdated(&shown) {
+    // Another caller may have reloaded systemd since `properties` was read.
+    let properties = properties.filter(|properties| !outdated(properties)).unwrap_or_else(|| systemd::show(name));
+    if is_marked || outdated(&properties) {
         systemd::reload()?;
         let _ = fs::remove_file(RELOAD_IN_PROGRESS);
         return Ok(systemd::show(name));
     }
-    Ok(shown)
+    Ok(properties)
 }
 
 /// Kills every process of a unit, and waits until it is inactive.
@@ -152,7 +152,7 @@ pub fn systemctl(verb: &str, name: &str) -> Result<(), Error> {
     systemctl_with(&[verb], verb, name, journal_tail)
 }
 
-/// Runs `systemctl` with these arguments. A failure is reported as one of `verb`, with the reason that `log` finds.
+/// Runs `systemctl` with these arguments. A failure is reported under `verb`, with the text that `log` returns.
 pub fn systemctl_with(arguments: &[&str], verb: &str, name: &str, log: fn(&str) -> String) -> Result<(), Error> {
     let Err(error) = command::succeed("systemctl", &[arguments, &[name]].concat(), START_TIMEOUT) else {
         return Ok(());
@@ -179,9 +179,9 @@ mod tests {
 
     #[test]
     fn a_unit_in_transition_is_neither_running_nor_stopped() {
-        let judged = |state| [true, false].map(|active| is_as_wanted(state, active));
-        assert_eq!(["active", "reloading"].map(judged), [[true, false]; 2]);
-        assert_eq!(["activating", "deactivating"].map(judged), [[false, false]; 2]);
-        assert_eq!(["inactive", "failed"].map(judged), [[false, true]; 2]);
+        let results = |state| [true, false].map(|active| is_as_wanted(state, active));
+        assert_eq!(["active", "reloading"].map(results), [[true, false]; 2]);
+        assert_eq!(["activating", "deactivating"].map(results), [[false, false]; 2]);
+        assert_eq!(["inactive", "failed"].map(results), [[false, true]; 2]);
     }
 }

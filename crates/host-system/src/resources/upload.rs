@@ -22,7 +22,6 @@ fn staging(store: &Store) -> PathBuf {
     store.root().join("staged-files")
 }
 
-/// Frees the space of staged files.
 pub fn discard_staged(store: &Store) {
     let _ = fs::remove_dir_all(staging(store));
 }
@@ -68,17 +67,17 @@ fn begin(store: &Store, files: Vec<(PathBuf, Digest)>) -> Result<Vec<Digest>, Er
     let directory = staging(store);
     let created = fs::DirBuilder::new().mode(0o700).create(&directory);
     created.map_err(Error::file("cannot create the directory", &directory))?;
-    let lacking = files.into_iter().filter(|(path, digest)| !has_digest(path, digest));
-    Ok(lacking.map(|(_, digest)| digest).collect::<BTreeSet<_>>().into_iter().collect())
+    let missing = files.into_iter().filter(|(path, digest)| !has_digest(path, digest));
+    Ok(missing.map(|(_, digest)| digest).collect::<BTreeSet<_>>().into_iter().collect())
 }
 
-fn put(store: &Store, digest: &Digest, size: u64, at: u64, data: &[u8]) -> Result<(), Error> {
+fn put(store: &Store, digest: &Digest, size: u64, offset: u64, data: &[u8]) -> Result<(), Error> {
     let complete = staging(store).join(digest.hex());
     let partial = complete.with_extension("part");
-    let file = OpenOptions::new().write(true).create(true).truncate(at == 0).mode(0o600).open(&partial);
-    file.and_then(|file| file.write_all_at(data, at)).map_err(Error::file("cannot write", &partial))?;
-    // The sender's file has another size if it was changed after it was listed.
-    if at + CHUNK < size {
+    let file = OpenOptions::new().write(true).create(true).truncate(offset == 0).mode(0o600).open(&partial);
+    file.and_then(|file| file.write_all_at(data, offset)).map_err(Error::file("cannot write", &partial))?;
+    // The last chunk is detected by its offset, because the sender's file may have changed size since it was listed.
+    if offset + CHUNK < size {
         return Ok(());
     }
     if !has_digest(&partial, digest) {
@@ -132,7 +131,7 @@ pub fn apply(store: &Store, cluster: &str, Upload { path, entry, .. }: &Upload) 
             file::apply(store, cluster, path, &content, owner, group, *mode)
         }
         Entry::Index(text) => file::apply(store, cluster, path, text.as_bytes(), "root", "root", INDEX_MODE),
-        // It stays in the manifest until the next pass, because a rollback may bring it back.
+        // The path stays in the manifest until the next pass, because a rollback may restore the file.
         Entry::Removed => match original(store, path)? {
             OriginalState::File { sha256, mode, owner, group } => {
                 file::apply(store, cluster, path, &store.read_replaced(&sha256)?, &owner, &group, mode)
@@ -161,13 +160,13 @@ mod tests {
             let entry = Entry::File { digest: digest.clone(), size, owner: owner.clone(), group: group.clone(), mode };
             Upload { path: path.clone(), entry, touches: vec![] }
         };
-        let lacking = || begin(&store, vec![(path.clone(), digest.clone()); 2]).unwrap();
+        let missing = || begin(&store, vec![(path.clone(), digest.clone()); 2]).unwrap();
         let send = |content: &[u8]| {
             let mut chunks = content.chunks(CHUNK as usize).zip(0..);
             chunks.try_for_each(|(chunk, number)| put(&store, &digest, size, number * CHUNK, chunk))
         };
 
-        assert_eq!(lacking(), std::slice::from_ref(&digest));
+        assert_eq!(missing(), std::slice::from_ref(&digest));
         assert_eq!(send(&vec![0; content.len()]).unwrap_err().note().code, "upload-differs");
         assert!(apply(&store, "demo", &upload(0o755)).is_err());
         assert_eq!(fs::read(&path).unwrap(), b"\0old");
@@ -175,12 +174,12 @@ mod tests {
         apply(&store, "demo", &upload(0o755)).unwrap();
         assert_eq!(observe(&store, &upload(0o755)).unwrap(), Difference::None);
 
-        assert_eq!(lacking(), []);
+        assert_eq!(missing(), []);
         apply(&store, "demo", &upload(0o644)).unwrap();
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o644);
         assert!(fs::read(&path).unwrap() == content);
 
-        // Removal restores what Quorate replaced, deletes what it created, and leaves what it never wrote.
+        // Removal restores replaced files, deletes created files, and leaves unmanaged files alone.
         let [created, foreign] = ["created", "foreign"].map(|name| directory.path().join(name));
         file::apply(&store, "demo", &created, b"", &owner, &group, 0o644).unwrap();
         fs::write(&foreign, b"theirs").unwrap();

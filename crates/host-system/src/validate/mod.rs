@@ -37,8 +37,8 @@ pub fn installed(validator: &Validator) -> Result<(), Error> {
 /// A validator that cannot run yields a warning and rejects nothing: the engine still checks the files when it loads
 /// them, and they are restored if it fails.
 pub fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result<Option<Note>, Error> {
-    let words = validator.command_for(changed);
-    let Some((program, arguments)) = words.split_first() else { return Ok(None) };
+    let argv = validator.command_for(changed);
+    let Some((program, arguments)) = argv.split_first() else { return Ok(None) };
     let skipped = |why: Note| {
         Note::new("config-not-validated")
             .with("program", program)
@@ -121,11 +121,12 @@ fn error_lines(output: &Output) -> Vec<String> {
         .collect()
 }
 
-/// Engines name the configuration first, and then the certificate or included file that it failed at.
+/// The last candidate in an error line: engines report the configuration first, then the certificate or included file
+/// that failed.
 fn offending_file<'f>(errors: &[String], files: &'f [Candidate]) -> Option<&'f Path> {
     errors.iter().find_map(|line| {
-        let named = files.iter().filter_map(|file| Some((line.rfind(file.path.to_str()?)?, file.path.as_path())));
-        named.max().map(|(_, path)| path)
+        let mentioned = files.iter().filter_map(|file| Some((line.rfind(file.path.to_str()?)?, file.path.as_path())));
+        mentioned.max().map(|(_, path)| path)
     })
 }
 
@@ -147,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn the_certificate_is_blamed_rather_than_the_configuration_that_names_it() {
+    fn the_offending_file_is_the_certificate_not_the_config_that_loads_it() {
         let output = failed(
             "[NOTICE]   (7) : haproxy version is 2.6\n\
              [ALERT]    (7) : parsing [/g/haproxy.cfg:4] : cannot load '/g/a.pem'\n\
@@ -162,18 +163,18 @@ mod tests {
     #[test]
     fn mariadb_may_ignore_a_new_loose_option() {
         let validator = validators::for_file(Path::new("/etc/mysql/mariadb.conf.d/90-quorate.cnf")).unwrap();
-        let judge = |new| rejection(validator.acceptance, &failed(new), || Some(failed("")));
-        assert_eq!(judge("[Warning] mariadbd: unknown variable 'loose_slave_connections_needed_for_purge=0'"), None);
-        assert!(judge("[ERROR] mariadbd: unknown variable 'slave_connections_needed_for_purge=0'").is_some());
+        let check = |new| rejection(validator.acceptance, &failed(new), || Some(failed("")));
+        assert_eq!(check("[Warning] mariadbd: unknown variable 'loose_slave_connections_needed_for_purge=0'"), None);
+        assert!(check("[ERROR] mariadbd: unknown variable 'slave_connections_needed_for_purge=0'").is_some());
     }
 
     #[test]
-    fn problems_that_the_engine_already_runs_with_reject_nothing() {
-        let judge =
+    fn preexisting_validator_errors_do_not_reject_a_file() {
+        let check =
             |fatal, new| rejection(Acceptance::NoNewErrors(fatal), &failed(new), || Some(failed("line 9: old")));
-        assert_eq!(judge(&[], "line 12: old"), None);
-        assert_eq!(judge(&[], "line 12: old\nline 13: new").unwrap(), ["line 13: new"]);
-        assert_eq!(judge(&["Refusing"], "Unknown key"), None);
+        assert_eq!(check(&[], "line 12: old"), None);
+        assert_eq!(check(&[], "line 12: old\nline 13: new").unwrap(), ["line 13: new"]);
+        assert_eq!(check(&["Refusing"], "Unknown key"), None);
         assert_eq!(rejection(Acceptance::Prints("is ok"), &failed("syntax is ok\nbind() failed"), || None), None);
     }
 }

@@ -38,7 +38,6 @@ struct SshPath {
     next: IpAddr,
 }
 
-/// Fails if the host has no nftables.
 pub fn check() -> Result<(), Error> {
     match command::run("nft", &["--version"], DEFAULT_TIMEOUT) {
         Ok(output) if output.success => Ok(()),
@@ -46,7 +45,6 @@ pub fn check() -> Result<(), Error> {
     }
 }
 
-/// Drops the packets from now on.
 pub fn cut(id: &str, cut: &Cut) -> Result<(), Error> {
     let ssh_paths = cut.except_ssh_of.map(ssh_paths).unwrap_or_default();
     load(id, &ruleset(&name(id), cut, &ssh_paths, &mac_addresses(&cut.from), None))?;
@@ -76,12 +74,12 @@ pub fn own_interface(address: IpAddr, cluster_address: IpAddr) -> Result<String,
     own.ok_or_else(|| Error::Noted(Note::new("fault-no-own-link").with("address", address)))
 }
 
-/// Drops the packets of one interface from now on.
+/// Drops all packets on one interface.
 pub fn cut_link(id: &str, interface: &str, except_ssh_of: Option<IpAddr>) -> Result<(), Error> {
     let all = Cut { from: vec![], direction: Direction::Both, except_ssh_of };
     let ssh_paths = except_ssh_of.map(ssh_paths).unwrap_or_default();
     load(id, &ruleset(&name(id), &all, &ssh_paths, &[], Some(interface)))?;
-    // As in `silence_arp`, an older kernel has no egress hook.
+    // Best effort, as in `drop_outgoing_arp`: an older kernel has no egress hook.
     let _ = command::run("nft", &[&egress(&name(id), &[interface.to_owned()], &ssh_paths)], DEFAULT_TIMEOUT);
     Ok(())
 }
@@ -135,11 +133,11 @@ fn egress(table: &str, interfaces: &[String], ssh_paths: &[SshPath]) -> String {
 
 /// Deletes the fault's tables, if any, and verifies that they are gone.
 pub fn heal(id: &str) -> Result<(), Error> {
-    let ours = |table: &String| table.ends_with(&format!(" {}", name(id)));
-    for table in tables()?.iter().filter(|t| ours(t)) {
+    let is_fault_table = |table: &String| table.ends_with(&format!(" {}", name(id)));
+    for table in tables()?.iter().filter(|t| is_fault_table(t)) {
         command::succeed("nft", &[&format!("delete table {table}")], DEFAULT_TIMEOUT)?;
     }
-    tables()?.into_iter().find(ours).map_or(Ok(()), |table| Err(not_undone(format!("table {table}"))))
+    tables()?.into_iter().find(is_fault_table).map_or(Ok(()), |table| Err(not_undone(format!("table {table}"))))
 }
 
 /// The tables of all faults, each with its family. Without nftables there are none.
@@ -175,7 +173,7 @@ fn ssh_connection() -> Option<(IpAddr, IpAddr, u16)> {
     ancestry.find_map(|pid| parse_connection(&procfs::environment_variable(pid, "SSH_CONNECTION")?))
 }
 
-/// Client address and port, server address and port (ssh(1)).
+/// Parses `SSH_CONNECTION`: client address and port, then server address and port.
 fn parse_connection(text: &str) -> Option<(IpAddr, IpAddr, u16)> {
     let fields: Vec<&str> = text.split(' ').collect();
     let [client, _, own, port] = fields.as_slice() else { return None };
@@ -218,9 +216,9 @@ fn mac_addresses(peers: &[IpAddr]) -> Vec<String> {
 /// answers for a peer.
 fn exclusive_macs(table: &[ArpEntry], peers: &BTreeSet<IpAddr>) -> (usize, Vec<String>) {
     let resolved = table.iter().filter_map(|entry| Some((entry.address, entry.mac.as_ref()?)));
-    let (of_peers, others): (Vec<_>, Vec<_>) = resolved.partition(|(address, _)| peers.contains(address));
-    let macs = of_peers.iter().map(|(_, mac)| *mac).filter(|mac| others.iter().all(|(_, other)| other != mac));
-    (of_peers.len(), macs.cloned().collect::<BTreeSet<_>>().into_iter().collect())
+    let (peer_entries, others): (Vec<_>, Vec<_>) = resolved.partition(|(address, _)| peers.contains(address));
+    let macs = peer_entries.iter().map(|(_, mac)| *mac).filter(|mac| others.iter().all(|(_, other)| other != mac));
+    (peer_entries.len(), macs.cloned().collect::<BTreeSet<_>>().into_iter().collect())
 }
 
 /// The nftables script. Its table names are new, so it replaces no existing rules. A cut from all hosts can be limited
@@ -333,7 +331,7 @@ table arp t {
     }
 
     #[test]
-    fn one_direction_leaves_the_other_alone() {
+    fn an_inbound_partition_does_not_drop_outgoing_packets() {
         let from = vec![ip("10.0.0.12"), ip("fd00::2")];
         let cut = Cut { from, direction: Direction::In, except_ssh_of: None };
         let text = ruleset("t", &cut, &[], &["02:00:00:00:00:01".into()], None);
@@ -359,7 +357,7 @@ table arp t {
     }
 
     #[test]
-    fn a_cut_link_leaves_the_other_interfaces_alone() {
+    fn a_link_fault_drops_packets_on_one_interface_only() {
         let cut = Cut { from: vec![], direction: Direction::Both, except_ssh_of: None };
         let text = ruleset("t", &cut, &[], &[], Some("bond0.7"));
         let drops: Vec<_> = text.lines().map(str::trim).filter(|line| line.ends_with("drop")).collect();
@@ -367,7 +365,7 @@ table arp t {
     }
 
     #[test]
-    fn a_router_that_answers_for_a_peer_is_not_cut() {
+    fn the_mac_of_a_proxy_arp_router_is_not_blocked() {
         let table = [
             ("10.0.0.12", Some("02:00:00:00:00:12")),
             ("10.0.0.13", None),
@@ -380,7 +378,7 @@ table arp t {
     }
 
     #[test]
-    fn the_operators_connection_is_read() {
+    fn ssh_connection_variable_is_parsed() {
         assert_eq!(parse_connection("10.0.0.1 51000 10.0.0.11 2222"), Some((ip("10.0.0.1"), ip("10.0.0.11"), 2222)));
         assert_eq!(parse_connection("10.0.0.1"), None);
     }

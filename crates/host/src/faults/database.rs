@@ -1,4 +1,4 @@
-//! Faults that an administrator causes in the local database server.
+//! Simulates administrator mistakes in the local database server.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use wire::Note;
 
 const SESSION_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A session that holds the global read lock.
+/// The lock is held until the session is dropped.
 pub fn lock() -> Result<Session, Error> {
     let mut session = Session::open(SESSION_TIMEOUT).map_err(session_error)?;
     // A request that waits for a long query also blocks writes, so it must not outlive this call.
@@ -28,7 +28,8 @@ pub fn set(variable: &str, value: u64) -> Result<(), Error> {
     Session::open(SESSION_TIMEOUT).and_then(|mut session| session.change(&statement)).map(drop).map_err(session_error)
 }
 
-/// Fails if the variable still had the injected value, which fails the drill. The next attempt succeeds.
+/// Restores the variable if it still has the injected value. That is reported as an error, which fails the drill; a
+/// retry succeeds.
 pub fn restore(variable: &str, injected: u64, original: u64) -> Result<(), Error> {
     if injected == original || procfs::processes(UNIT)?.is_empty() || read(variable)? != injected {
         return Ok(());

@@ -20,31 +20,31 @@ use super::{PREFIX, name, not_undone};
 /// The most free space that is filled. A drill is meant for a filesystem that holds little besides an engine's data;
 /// filling more is slow and probably unintended.
 const MAX_FILL_BYTES: u64 = 4 << 30;
-/// The inodes of an ext4 filesystem of that size.
+/// The number of inodes in an ext4 filesystem of that size.
 const MAX_INODES: u64 = 1 << 18;
 /// The first and the last allocation size, in bytes. The last is the smallest common block size.
 const ALLOCATION_BYTES: (u64, u64) = (1 << 30, 1 << 10);
 
 /// Refuses a directory whose filesystem must not be filled. Returns the file that will fill it, and its device.
-pub fn check(store: &Store, directory: &Path, id: &str, of_inodes: bool) -> Result<(PathBuf, u64), Error> {
+pub fn check(store: &Store, directory: &Path, id: &str, exhausts_inodes: bool) -> Result<(PathBuf, u64), Error> {
     let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).map_err(Error::file("cannot inspect", path));
     let mount = mount_of(directory)?;
     let note = |code: Note| Error::Noted(code.with("directory", directory.display()).with("mount", mount.display()));
     let shared = ["/", "/etc", "/run", "/tmp", "/var/log"].map(Path::new);
     let state = store.root().ancestors().find(|p| p.exists()).unwrap_or(Path::new("/"));
-    let ours = device(&mount)?;
-    if shared.into_iter().chain([state]).any(|path| device(path).is_ok_and(|d| d == ours)) {
+    let target_device = device(&mount)?;
+    if shared.into_iter().chain([state]).any(|path| device(path).is_ok_and(|d| d == target_device)) {
         return Err(note(Note::new("fault-fill-shared")));
     }
     let usage = statvfs(&mount).map_err(|e| Error::file("cannot inspect", &mount)(e.into()))?;
-    if of_inodes && (usage.f_files == 0 || usage.f_ffree > MAX_INODES) {
+    if exhausts_inodes && (usage.f_files == 0 || usage.f_ffree > MAX_INODES) {
         return Err(note(Note::new("fault-inodes-many").with("most", MAX_INODES)));
     }
     let free = usage.f_bfree.saturating_mul(usage.f_frsize);
-    if !of_inodes && free > MAX_FILL_BYTES {
+    if !exhausts_inodes && free > MAX_FILL_BYTES {
         return Err(note(Note::new("fault-fill-large").with("free", free >> 20).with("most", MAX_FILL_BYTES >> 20)));
     }
-    Ok((mount.join(format!(".{}", name(id))), ours))
+    Ok((mount.join(format!(".{}", name(id))), target_device))
 }
 
 /// The mount point of the filesystem that contains a directory.
@@ -119,7 +119,7 @@ pub fn remove_filler(path: &Path) -> Result<(), Error> {
     if path.exists() { Err(not_undone(path.display())) } else { Ok(()) }
 }
 
-/// Removes the file of this fault wherever it may be.
+/// Removes this fault's filler from every local filesystem.
 pub fn remove_fillers(id: &str) -> Result<(), Error> {
     let name = format!(".{}", name(id));
     find_fillers().iter().filter(|p| p.file_name().is_some_and(|n| *n == *name)).try_for_each(|p| remove_filler(p))
@@ -129,11 +129,11 @@ pub fn remove_fillers(id: &str) -> Result<(), Error> {
 pub fn find_fillers() -> Vec<PathBuf> {
     let points = mounts::all().into_iter().filter_map(fillable_mount_point);
     let files = points.flat_map(|point| fs::read_dir(point).into_iter().flatten().flatten());
-    let ours = |p: &PathBuf| p.file_name().is_some_and(|n| n.to_string_lossy().starts_with(&format!(".{PREFIX}")));
-    let mut left: Vec<PathBuf> = files.map(|e| e.path()).filter(ours).collect();
-    left.sort();
-    left.dedup();
-    left
+    let is_filler = |p: &PathBuf| p.file_name().is_some_and(|n| n.to_string_lossy().starts_with(&format!(".{PREFIX}")));
+    let mut fillers: Vec<PathBuf> = files.map(|e| e.path()).filter(is_filler).collect();
+    fillers.sort();
+    fillers.dedup();
+    fillers
 }
 
 /// `None` for filesystems that cannot be filled, and for network filesystems, which may hang.
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn only_filesystems_of_this_host_are_searched() {
+    fn only_local_filesystems_are_searched_for_fillers() {
         let line = |point: &str, rest: &str| {
             fillable_mount_point(Mount::parse(&format!("35 24 8:3 / {point} rw,noatime shared:9 - {rest} rw")).unwrap())
         };

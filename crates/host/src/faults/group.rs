@@ -17,13 +17,13 @@ pub fn is_galera_member(units: &[String]) -> bool {
 /// Restarts a member that has left its group, and verifies that it has rejoined. A member in a group without quorum is
 /// left alone, because it resumes when the others return.
 pub fn rejoin() -> Result<(), Error> {
-    let out = || {
+    let has_left = || {
         let position = known_position();
         position.running && !position.primary && position.cluster_size == 0
     };
-    if !out() {
+    if !has_left() {
         return Ok(());
     }
     systemctl("restart", UNIT)?;
-    if out() { Err(not_undone(UNIT)) } else { Ok(()) }
+    if has_left() { Err(not_undone(UNIT)) } else { Ok(()) }
 }

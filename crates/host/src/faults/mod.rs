@@ -10,9 +10,9 @@
 //! | `timer` | the undo service in systemd |
 //! | `units` | killed, frozen and stopped units |
 //! | `fill` | a full filesystem |
-//! | `group` | a Galera member that left its group because of a full disk |
+//! | `galera` | a Galera member that left its group because of a full disk |
 //! | `database` | a held lock and a changed setting |
-//! | `cut` | dropped packets |
+//! | `network` | dropped packets |
 //! | `reset` | a hard reset of the host |
 //! | `residue` | leftovers of any drill |
 
@@ -59,15 +59,15 @@ pub(crate) fn is_frozen(store: &Store, name: &str) -> bool {
 pub(crate) fn inject(store: &Store, injection: &Injection) -> Result<(), Error> {
     check(store, injection)?;
     let record = prepare(store, injection)?;
-    let held = record::create(store, &record)?;
+    let locked = record::create(store, &record)?;
     let outcome = timer::arm(&record).and_then(|()| apply_fault(store, &record));
-    drop(held);
+    drop(locked);
     let Err(error) = outcome else { return Ok(()) };
     match undo(store, &injection.id) {
         Ok(()) => Err(error),
-        Err(stuck) => {
+        Err(undo_error) => {
             let note = Note::new("fault-half-way").with("fault", record.describe());
-            Err(Error::Noted(note.with("error", error).with("undo", stuck)))
+            Err(Error::Noted(note.with("error", error).with("undo", undo_error)))
         }
     }
 }
@@ -78,8 +78,8 @@ pub(crate) fn inject(store: &Store, injection: &Injection) -> Result<(), Error> 
 /// When the fault cannot be undone. Its undo service remains and keeps retrying.
 pub(crate) fn undo(store: &Store, id: &str) -> Result<(), Error> {
     check_id(id)?;
-    let held = record::lock_record(store, id)?;
-    match &held {
+    let locked = record::lock_record(store, id)?;
+    match &locked {
         Some(LockedRecord { record, .. }) => repair(record)?,
         // The record is lost, or the fault is already undone. Remove anything with its name regardless.
         None => {
@@ -87,8 +87,8 @@ pub(crate) fn undo(store: &Store, id: &str) -> Result<(), Error> {
             fill::remove_fillers(id)?;
         }
     }
-    // The record goes first: while the undo service exists, it cleans up after a crash.
-    if held.is_some() {
+    // The record is removed first: while the undo service exists, it cleans up after a crash.
+    if locked.is_some() {
         record::remove(store, id)?;
     }
     timer::disarm(id)
@@ -126,8 +126,9 @@ fn check(store: &Store, injection: &Injection) -> Result<(), Error> {
 }
 
 fn check_id(id: &str) -> Result<(), Error> {
-    let good = (1..=MAX_ID_LENGTH).contains(&id.len()) && id.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
-    if good { Ok(()) } else { Err(Error::Noted(Note::new("fault-bad-id").with("id", id))) }
+    let is_valid =
+        (1..=MAX_ID_LENGTH).contains(&id.len()) && id.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+    if is_valid { Ok(()) } else { Err(Error::Noted(Note::new("fault-bad-id").with("id", id))) }
 }
 
 /// Rejects a fault that is unsafe or impossible, and captures the current state. Changes nothing.
@@ -145,8 +146,8 @@ fn prepare(store: &Store, injection: &Injection) -> Result<Record, Error> {
             record.units = units::check(unit)?;
         }
         fault @ (Fault::Fill { directory } | Fault::ExhaustInodes { directory }) => {
-            let of_inodes = matches!(fault, Fault::ExhaustInodes { .. });
-            let (file, device) = fill::check(store, directory, &injection.id, of_inodes)?;
+            let exhausts_inodes = matches!(fault, Fault::ExhaustInodes { .. });
+            let (file, device) = fill::check(store, directory, &injection.id, exhausts_inodes)?;
             record.file = Some(file);
             record.units = units::services_using(device)?;
             record.grouped = group::is_galera_member(&record.units);
@@ -214,7 +215,7 @@ fn repeat_until_undone(store: &Store, id: &str, interval: Duration, mut step: im
     thread::spawn(move || {
         loop {
             thread::sleep(interval);
-            let Ok(Some(_held)) = record::lock_record(&store, &id) else { return };
+            let Ok(Some(_locked)) = record::lock_record(&store, &id) else { return };
             step();
         }
     });
@@ -246,7 +247,7 @@ fn repair(record: &Record) -> Result<(), Error> {
     }
 }
 
-/// The name under which a fault's unit, timer, tables and file are found.
+/// The name of a fault's unit, timer, nftables tables and filler file.
 fn name(id: &str) -> String {
     format!("{PREFIX}{id}")
 }
@@ -260,7 +261,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn identifiers_can_name_units_tables_and_files() {
+    fn fault_ids_must_be_valid_in_unit_table_and_file_names() {
         for good in ["1", "r1-kill-node2", "A9"] {
             assert!(check_id(good).is_ok(), "{good}");
         }

@@ -11,10 +11,9 @@ use rustix::fs::{FlockOperation, flock};
 use serde::{Deserialize, Serialize};
 use wire::{Fault, Injection, Note};
 
-/// Below the state directory.
+/// Relative to the state directory.
 const DIRECTORY: &str = "drill";
 
-/// One fault of this host.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Record {
@@ -81,9 +80,9 @@ pub fn lock_record(store: &Store, id: &str) -> Result<Option<LockedRecord>, Erro
             other => other.map_err(Error::file("cannot open", &path))?,
         };
         flock(&lock, FlockOperation::LockExclusive).map_err(|e| Error::file("cannot lock", &path)(e.into()))?;
-        let held = lock.metadata().map_err(Error::file("cannot inspect", &path))?;
-        // While we waited it may have been removed, or recreated.
-        if fs::metadata(&path).is_ok_and(|now| (now.dev(), now.ino()) == (held.dev(), held.ino())) {
+        let locked = lock.metadata().map_err(Error::file("cannot inspect", &path))?;
+        // The file may have been removed or recreated while this call waited for the lock.
+        if fs::metadata(&path).is_ok_and(|current| (current.dev(), current.ino()) == (locked.dev(), locked.ino())) {
             return Ok(store.read(&file(id))?.map(|record| LockedRecord { record, _lock: lock }));
         }
     }
@@ -144,7 +143,7 @@ mod tests {
         assert_eq!(all(&store), [("one".to_owned(), Some(record.clone()))]);
         assert_eq!(lock_record(&store, "one").unwrap().unwrap().record, record);
         fs::write(root.join("drill/two.json"), "{").unwrap();
-        assert_eq!(all(&store)[1], ("two".to_owned(), None), "a damaged record is still something left");
+        assert_eq!(all(&store)[1], ("two".to_owned(), None), "a damaged record is still a leftover");
         fs::remove_file(root.join("drill/two.json")).unwrap();
         remove(&store, "one").unwrap();
         assert!(lock_record(&store, "one").unwrap().is_none() && !root.join(DIRECTORY).exists());

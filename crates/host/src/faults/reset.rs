@@ -9,13 +9,13 @@ use rustix::system::{RebootCommand, reboot};
 
 use super::cut;
 
-/// Long enough for the reply to reach the CLI, which then knows that the fault is why the host is unresponsive.
+/// Lets the reply reach the CLI, so that it knows that the fault was injected.
 const REPLY_DELAY: Duration = Duration::from_millis(200);
 /// Exists if systemd runs in a container.
 const CONTAINER: &str = "/run/systemd/container";
 const SYSRQ: &str = "/proc/sysrq-trigger";
 
-/// Resets the host in a moment. Nothing is synced, nothing is stopped.
+/// Resets the host after a short delay, without syncing disks or stopping services.
 pub fn reset_soon(id: &str) {
     let id = id.to_owned();
     thread::spawn(move || {

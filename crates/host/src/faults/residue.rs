@@ -36,12 +36,12 @@ pub fn residue(store: &Store) -> Result<Vec<Note>, Error> {
 /// The units in this host's manifest, and those that recorded faults target.
 fn known_units(store: &Store, records: &[(String, Option<Record>)]) -> Result<BTreeSet<String>, Error> {
     let manifest = store.manifest()?.map(|m| m.entries).unwrap_or_default();
-    let ours = manifest.iter().filter_map(|e| e.key.strip_prefix("unit:")).map(str::to_owned);
-    let broken = records.iter().filter_map(|(_, record)| match &record.as_ref()?.injection.fault {
+    let managed = manifest.iter().filter_map(|e| e.key.strip_prefix("unit:")).map(str::to_owned);
+    let targeted = records.iter().filter_map(|(_, record)| match &record.as_ref()?.injection.fault {
         Fault::Kill { unit } | Fault::Freeze { unit } | Fault::Stop { unit } | Fault::Stall { unit } => {
             Some(unit.clone())
         }
         _ => None,
     });
-    Ok(ours.chain(broken).collect())
+    Ok(managed.chain(targeted).collect())
 }

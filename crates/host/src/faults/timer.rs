@@ -39,17 +39,17 @@ pub fn arm(record: &Record) -> Result<(), Error> {
     if let Ok(directory) = fs::File::open(AT_BOOT) {
         let _ = directory.sync_all();
     }
-    let after = format!("--on-active={}ms", record.injection.undo_after_ms);
+    let on_active = format!("--on-active={}ms", record.injection.undo_after_ms);
     let unit = format!("--unit={service}");
     command::succeed(
         "systemd-run",
-        &["--quiet", &after, "--timer-property=AccuracySec=100ms", &unit],
+        &["--quiet", &on_active, "--timer-property=AccuracySec=100ms", &unit],
         DEFAULT_TIMEOUT,
     )?;
     let timer = format!("{}.timer", name(id));
     Retry::new(ARM_TIMEOUT, Duration::from_millis(10)).until_ok(|| {
-        let shown = host_system::systemd::show(&timer);
-        let state = |key: &str| shown.get(key).cloned().unwrap_or_default();
+        let properties = host_system::systemd::show(&timer);
+        let state = |key: &str| properties.get(key).cloned().unwrap_or_default();
         match (state("ActiveState").as_str(), state("SubState").as_str()) {
             // Elapsed or running: a very short timer has already fired, and the service waits for the record's lock.
             ("active", "waiting" | "running" | "elapsed") => Ok(()),
@@ -64,10 +64,10 @@ pub fn arm(record: &Record) -> Result<(), Error> {
 /// Removes the undo service and its timer, if any. The service itself may call this.
 pub fn disarm(id: &str) -> Result<(), Error> {
     let (service, timer) = (format!("{}.service", name(id)), format!("{}.timer", name(id)));
-    let runs_here = fs::read_to_string("/proc/self/cgroup").unwrap_or_default().contains(&service);
+    let is_undo_service = fs::read_to_string("/proc/self/cgroup").unwrap_or_default().contains(&service);
     // systemctl fails for units that no longer exist, so the result is verified below instead.
     let mut stop = vec!["stop", "--", &timer];
-    if !runs_here {
+    if !is_undo_service {
         stop.push(&service);
     }
     command::run("systemctl", &stop, DEFAULT_TIMEOUT)?;
@@ -75,8 +75,8 @@ pub fn disarm(id: &str) -> Result<(), Error> {
         store::remove_if_present(&path)?;
     }
     command::run("systemctl", &["reset-failed", "--", &timer, &service], DEFAULT_TIMEOUT)?;
-    let left = |unit: &String| !(runs_here && *unit == service);
-    match loaded()?.into_iter().find(|u| (*u == timer || *u == service) && left(u)) {
+    let is_leftover = |unit: &String| !(is_undo_service && *unit == service);
+    match loaded()?.into_iter().find(|u| (*u == timer || *u == service) && is_leftover(u)) {
         Some(unit) => Err(super::not_undone(unit)),
         None => Ok(()),
     }
@@ -84,10 +84,10 @@ pub fn disarm(id: &str) -> Result<(), Error> {
 
 /// The files, links and loaded units of all undo services.
 pub fn leftovers() -> Result<Vec<String>, Error> {
-    let mut left: Vec<String> = files().into_iter().map(|p| p.display().to_string()).collect();
-    left.extend(loaded()?);
-    left.sort();
-    Ok(left)
+    let mut found: Vec<String> = files().into_iter().map(|p| p.display().to_string()).collect();
+    found.extend(loaded()?);
+    found.sort();
+    Ok(found)
 }
 
 /// The IDs of the faults that have an undo service.
@@ -98,8 +98,8 @@ pub fn armed_ids() -> Vec<String> {
 
 fn files() -> Vec<PathBuf> {
     let entries = [UNITS, AT_BOOT].iter().flat_map(|directory| fs::read_dir(directory).into_iter().flatten().flatten());
-    let ours = |p: &PathBuf| p.file_name().is_some_and(|n| n.to_string_lossy().starts_with(PREFIX));
-    entries.map(|e| e.path()).filter(ours).collect()
+    let is_undo_unit = |p: &PathBuf| p.file_name().is_some_and(|n| n.to_string_lossy().starts_with(PREFIX));
+    entries.map(|e| e.path()).filter(is_undo_unit).collect()
 }
 
 /// The undo services and timers that are active or failed. systemd lists an inactive unit until its next reload even if
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_disk_is_freed_at_the_next_boot_once_it_is_mounted() {
+    fn the_undo_service_of_a_fill_fault_requires_its_mount() {
         let injection = Injection {
             id: "one".into(),
             cluster: "demo".into(),

@@ -27,9 +27,9 @@ const PROTECTED: [&str; 5] = ["ssh", "systemd-", "dbus", super::PREFIX, "user@"]
 /// Refuses a unit that does not run or must not be broken. Returns the units that must run again afterwards: itself,
 /// and those that systemd stops along with it.
 pub fn check(unit: &str) -> Result<Vec<String>, Error> {
-    let named =
+    let is_valid_name =
         unit.ends_with(".service") && unit.bytes().all(|b| b.is_ascii_alphanumeric() || b"@._:-\\".contains(&b));
-    if !named || is_protected(unit) {
+    if !is_valid_name || is_protected(unit) {
         return Err(Error::Noted(Note::new("fault-unit-refused").with("unit", unit)));
     }
     let state = active_state(unit);
@@ -37,8 +37,8 @@ pub fn check(unit: &str) -> Result<Vec<String>, Error> {
         return Err(Error::Noted(Note::new("fault-unit-not-running").with("unit", unit).with("state", state)));
     }
     let mut units = vec![unit.to_owned()];
-    let shown = property(unit, "RequiredBy,BoundBy,ConsistsOf")?;
-    let dependents = shown.split_whitespace().filter(|u| u.ends_with(".service") && runs(&active_state(u)));
+    let related = property(unit, "RequiredBy,BoundBy,ConsistsOf")?;
+    let dependents = related.split_whitespace().filter(|u| u.ends_with(".service") && runs(&active_state(u)));
     units.extend(dependents.map(str::to_owned));
     Ok(units)
 }
@@ -49,18 +49,18 @@ fn is_protected(unit: &str) -> bool {
 
 /// The services with open files on this device, which may exit when its filesystem is full.
 pub fn services_using(device: u64) -> Result<Vec<String>, Error> {
-    let on_it = |path: &Path| fs::metadata(path).is_ok_and(|m| m.dev() == device);
+    let is_on_device = |path: &Path| fs::metadata(path).is_ok_and(|m| m.dev() == device);
     let uses = |pid: &u32| {
         let process = Path::new("/proc").join(pid.to_string());
         let files = fs::read_dir(process.join("fd")).into_iter().flatten().flatten();
-        on_it(&process.join("cwd")) || files.into_iter().any(|f| on_it(&f.path()))
+        is_on_device(&process.join("cwd")) || files.into_iter().any(|f| is_on_device(&f.path()))
     };
     let services = pids()?.filter_map(|pid| uses(&pid).then(|| service_of(&cgroups(pid))).flatten());
     let services: BTreeSet<String> = services.filter(|s| !is_protected(s)).collect();
     Ok(services.into_iter().collect())
 }
 
-/// The service that the content of `/proc/PID/cgroup` names.
+/// Extracts the service name from the content of `/proc/PID/cgroup`.
 fn service_of(groups: &str) -> Option<String> {
     let paths = groups.lines().filter_map(systemd_path);
     paths.filter_map(|p| p.split('/').find(|part| part.ends_with(".service"))).map(str::to_owned).next()
@@ -103,14 +103,13 @@ pub fn thaw(unit: &str) -> Result<(), Error> {
         if !processes(unit)?.iter().any(Process::stopped) {
             return Ok(true);
         }
-        // It fails when the last process has just gone.
+        // Ignores the exit status: `systemctl kill` fails if the last process has just exited.
         command::run("systemctl", &["kill", "--signal=CONT", "--", unit], DEFAULT_TIMEOUT)?;
         Ok(false)
     })
     .map_err(|_| not_undone(unit))
 }
 
-/// Stops the unit gracefully.
 pub fn stop(unit: &str) -> Result<(), Error> {
     systemctl("stop", unit)
 }
@@ -131,7 +130,7 @@ pub fn start_all(units: &[String]) -> Result<(), Error> {
 }
 
 fn start(unit: &str) -> Result<(), Error> {
-    // A unit that failed too often lately must still be startable.
+    // Clear the start rate limit of a unit that has failed repeatedly.
     command::run("systemctl", &["reset-failed", "--", unit], DEFAULT_TIMEOUT)?;
     systemctl("start", unit)?;
     // A unit whose conditions are not met is started later by another process: the agent starts a replicated database's

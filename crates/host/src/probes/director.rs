@@ -26,7 +26,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn servers_are_counted_by_service() {
+    fn ipvs_real_servers_are_counted_per_service() {
         let table = "  -> RemoteAddress:Port Forward\nTCP  0A580064:01BB rr \nTCP  0A580064:0050 rr persistent 3600\n  \
                      -> 0A580015:0050      Route   1\n  -> 0A580016:0050      Route   1\n";
         let count = |port| servers(table, SocketAddr::from(([10, 88, 0, 100], port)));

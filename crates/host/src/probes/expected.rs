@@ -17,16 +17,21 @@ pub(super) fn is_gateway(page: &ProbeKind) -> bool {
             || http::probe_page(*address, components::GATEWAY_HEALTH_PATH, contains).ok)
 }
 
-pub(super) fn listens(address: SocketAddr, seen: &Path, notes: bool, is_ours: impl Fn() -> bool) -> ProbeResult {
+pub(super) fn listens(
+    address: SocketAddr,
+    marker: &Path,
+    writes_marker: bool,
+    is_ours: impl Fn() -> bool,
+) -> ProbeResult {
     // A completed connection would add a line to that server's log each time.
     let open = || net::probe_ports(&[address].into(), PROBE_TIMEOUT).into_values().any(|open| open);
-    let known = seen.exists();
+    let was_open = marker.exists();
     // Check again, because Quorate's own server may have exited between the first check and `is_ours`.
-    let listens = open() && (known || (!is_ours() && open()));
-    match (listens, known) {
-        (true, false) if notes => {
-            if let Err(error) = std::fs::File::create(seen) {
-                tracing::warn!(%error, path = %seen.display(), "cannot record that the platform is listening");
+    let is_listening = open() && (was_open || (!is_ours() && open()));
+    match (is_listening, was_open) {
+        (true, false) if writes_marker => {
+            if let Err(error) = std::fs::File::create(marker) {
+                tracing::warn!(%error, path = %marker.display(), "cannot record that the platform is listening");
             }
             ProbeResult::good()
         }
@@ -45,15 +50,15 @@ mod tests {
     #[test]
     fn a_closed_port_fails_only_after_it_has_been_open() {
         let directory = tempfile::tempdir().unwrap();
-        let seen = directory.path().join("seen");
+        let marker = directory.path().join("seen");
         let server = TcpListener::bind("127.0.0.1:0").unwrap();
         let (open, closed) =
             (server.local_addr().unwrap(), TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap());
-        assert_eq!(listens(closed, &seen, true, || false), ProbeResult::good().reading(AWAITED, "yes"));
-        assert_eq!(listens(open, &seen, true, || true), ProbeResult::good().reading(AWAITED, "yes"));
-        assert_eq!(listens(open, &seen, false, || false), ProbeResult::good());
-        assert!(!seen.exists(), "`status` writes nothing");
-        assert_eq!(listens(open, &seen, true, || false), ProbeResult::good());
-        assert!(!listens(closed, &seen, false, || false).ok);
+        assert_eq!(listens(closed, &marker, true, || false), ProbeResult::good().reading(AWAITED, "yes"));
+        assert_eq!(listens(open, &marker, true, || true), ProbeResult::good().reading(AWAITED, "yes"));
+        assert_eq!(listens(open, &marker, false, || false), ProbeResult::good());
+        assert!(!marker.exists(), "`status` writes nothing");
+        assert_eq!(listens(open, &marker, true, || false), ProbeResult::good());
+        assert!(!listens(closed, &marker, false, || false).ok);
     }
 }

@@ -30,7 +30,7 @@ pub(super) fn alive(socket: &Path) -> ProbeResult {
     }
 }
 
-/// Exactly one server of the backend takes connections.
+/// Passes if exactly one server of the backend accepts connections.
 pub(super) fn writer(socket: &Path, backend: &str) -> ProbeResult {
     match send_command(socket, "show stat") {
         Err(error) => unresponsive(socket, &error),
@@ -38,7 +38,7 @@ pub(super) fn writer(socket: &Path, backend: &str) -> ProbeResult {
     }
 }
 
-/// Some server of the backend takes connections. If only a backup server does, the probe passes with a note.
+/// Passes if any server of the backend accepts connections, with a note if only a backup server does.
 pub(super) fn reader(socket: &Path, backend: &str) -> ProbeResult {
     match send_command(socket, "show stat") {
         Err(error) => unresponsive(socket, &error),
@@ -57,7 +57,7 @@ pub(super) fn empty(socket: &Path) -> ProbeResult {
 fn has_server(servers: &[Server<'_>]) -> bool {
     let is_last_resort = |server: &Server<'_>| {
         let is_its_backup =
-            |it: &Server<'_>| it.backup && it.name.rsplit_once('.').is_some_and(|(of, _)| of == server.name);
+            |it: &Server<'_>| it.backup && it.name.rsplit_once('.').is_some_and(|(stem, _)| stem == server.name);
         server.state.starts_with("DRAIN") && servers.iter().any(|it| it.up() && is_its_backup(it))
     };
     servers.iter().any(|server| !server.backup && (server.up() || is_last_resort(server)))
@@ -112,7 +112,7 @@ fn states(servers: &[Server<'_>]) -> String {
     servers.iter().map(|s| format!("{}={}", s.name, s.state)).collect::<Vec<_>>().join(" ")
 }
 
-/// The servers of a backend, from the table of `show stat`, which names its own columns.
+/// Parses a backend's servers from the CSV output of `show stat`.
 pub(crate) fn servers<'t>(backend: &str, table: &'t str) -> Vec<Server<'t>> {
     let mut lines = table.lines();
     let Some(header) = lines.find_map(|l| l.strip_prefix("# ")) else { return vec![] };
@@ -144,8 +144,8 @@ pub(crate) fn send_command(socket: &Path, command: &str) -> io::Result<String> {
     let mut answer = Vec::new();
     let mut buffer = [0; 16 * 1024];
     loop {
-        let left = deadline.saturating_duration_since(Instant::now()).max(Duration::from_millis(1));
-        stream.set_read_timeout(Some(left))?;
+        let remaining = deadline.saturating_duration_since(Instant::now()).max(Duration::from_millis(1));
+        stream.set_read_timeout(Some(remaining))?;
         match stream.read(&mut buffer)? {
             0 => return Ok(String::from_utf8_lossy(&answer).into_owned()),
             read if answer.len() + read > MAX_REPLY_BYTES => return Err(io::ErrorKind::FileTooLarge.into()),
@@ -157,8 +157,7 @@ pub(crate) fn send_command(socket: &Path, command: &str) -> io::Result<String> {
     }
 }
 
-/// Connects without waiting: a stopped HAProxy fills its queue, and the standard library's connect would then
-/// wait for ever.
+/// Connects without blocking: the backlog of a suspended HAProxy fills up, and a blocking connect would then hang.
 pub(crate) fn connect(socket: &Path) -> io::Result<UnixStream> {
     let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
     let descriptor = rustix::net::socket_with(AddressFamily::UNIX, SocketType::STREAM, flags, None)?;
@@ -194,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn a_drained_server_counts_only_while_it_is_a_last_resort() {
+    fn a_drained_server_counts_only_if_its_backup_entry_is_up() {
         for (own, backup, expected) in [
             ("UP", "DRAIN (agent)", true),
             ("DRAIN (agent)", "no check", true),
@@ -208,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn the_readings_name_the_writer() {
+    fn the_probe_reports_the_writer_and_all_server_states() {
         let seen = assess_writer("database", &table(&[("node1", "DOWN"), ("node2", "UP")]));
         assert_eq!(seen.readings["writer"], "node2");
         assert_eq!(seen.readings["servers"], "node1=DOWN node2=UP");
@@ -216,7 +215,7 @@ mod tests {
 
     #[test]
     fn reads_go_to_replicas_or_else_to_the_primary() {
-        let see = |replica: &str, primary: &str| {
+        let assess = |replica: &str, primary: &str| {
             let seen = assess_reader(
                 "reads",
                 &format!(
@@ -226,14 +225,14 @@ mod tests {
             );
             (seen.ok, seen.note.map(|n| n.code).unwrap_or_default(), seen.readings["replicas"].clone())
         };
-        assert_eq!(see("UP", "DOWN"), (true, String::new(), "node1".to_owned()));
-        assert_eq!(see("DOWN", "UP (via database/node1)"), (true, "haproxy-no-replica".to_owned(), String::new()));
-        assert_eq!(see("DOWN", "DOWN"), (false, "haproxy-no-reader".to_owned(), String::new()));
+        assert_eq!(assess("UP", "DOWN"), (true, String::new(), "node1".to_owned()));
+        assert_eq!(assess("DOWN", "UP (via database/node1)"), (true, "haproxy-no-replica".to_owned(), String::new()));
+        assert_eq!(assess("DOWN", "DOWN"), (false, "haproxy-no-reader".to_owned(), String::new()));
         assert_eq!(assess_reader("reads", "").note.unwrap().code, "haproxy-no-backend");
     }
 
     #[test]
-    fn a_stopped_haproxy_is_reported_and_never_waited_for() {
+    fn a_suspended_haproxy_fails_the_probe_without_blocking() {
         let path = std::env::temp_dir().join(format!("quorate-haproxy-{}.sock", std::process::id()));
         let _ = std::fs::remove_file(&path);
         assert_eq!(alive(&path).note.unwrap().code, "haproxy-silent");

@@ -1,6 +1,6 @@
 //! Runs probes on this host, both for the helper (as root) and for the agent (as its own user).
 //!
-//! Each probe is a function in its subject's crate that returns a [`ProbeResult`]. [`Rounds`] runs and times them and
+//! Each probe is a function in a `host-*` crate that returns a [`ProbeResult`]. [`Rounds`] runs and times them and
 //! enforces their deadline, so no probe can delay a report.
 
 mod director;
@@ -98,12 +98,13 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
     }
 }
 
-/// The result of a probe that missed the deadline. That is a failure, unless only a slow tool was waited for.
+/// The result of a probe that timed out: a failure, unless the probe only waited for a slow tool.
 fn timed_out(kind: &ProbeKind) -> ProbeResult {
     match kind {
-        // Listing a large rule set takes seconds. If it blocks traffic, other probes fail, and preflight names the rule.
+        // Listing a large rule set takes seconds. If it blocks traffic, other probes fail and preflight reports the
+        // rule.
         ProbeKind::Firewall { .. } => ProbeResult::good().reading(wire::firewall::INSPECTED, "no"),
-        // The probe of the server or the agent reports that it hangs.
+        // A hung database server or agent is reported by its own probe.
         ProbeKind::Import | ProbeKind::NetworkQuality => ProbeResult::good(),
         ProbeKind::FailoverPause => pause::timed_out(),
         ProbeKind::Unit { unit } | ProbeKind::UnitIfInstalled { unit, .. } => unit::timed_out(unit),
@@ -112,7 +113,8 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
     }
 }
 
-/// The platform's login, if this probe delegates it. It has its own schedule, and a missing result is a failure.
+/// The platform's login check, if this is its delegated probe. It has its own schedule, and a missing result is a
+/// failure.
 pub(crate) fn delegated_login(kind: &ProbeKind) -> Option<&wire::platform::Check> {
     let ProbeKind::Delegated { kind, .. } = kind else { return None };
     if let ProbeKind::Platform(check) = &**kind { Some(check) } else { None }
@@ -128,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn reports_come_in_the_order_of_the_probes_and_are_named_like_them() {
+    fn reports_keep_the_order_and_names_of_their_probes() {
         let mut rounds = Rounds::new(PROBER, &[probe("a", "127.0.0.1"), probe("b", "192.0.2.1")]);
         for _ in 0..2 {
             let reports = rounds.run();
@@ -141,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slow_firewall_listing_is_no_failure() {
+    fn a_firewall_probe_timeout_is_not_a_failure() {
         let firewall = timed_out(&ProbeKind::Firewall { openings: vec![], vips: Default::default() });
         assert!(firewall.ok && firewall.note.is_none() && firewall.readings["inspected"] == "no");
         assert!(!timed_out(&ProbeKind::Unit { unit: "quorate-no-such.service".into() }).ok);

@@ -7,8 +7,8 @@ use net::probes::{PROBE_TIMEOUT, ProbeResult, http};
 use wire::reach::{Degradation, ReachReport};
 use wire::{Note, reading};
 
-/// Passes unless the agent reports that this host yields one of the elections. An agent that does not know or does not
-/// reply is no evidence of an unreachable port, and has its own probe.
+/// Passes unless the agent reports that this host yields one of the virtual IP elections. Missing data or an
+/// unresponsive agent does not prove that a port is unreachable, and the agent has its own probe.
 pub(super) fn probe(
     agent: SocketAddr,
     elections: &[String],
@@ -16,27 +16,29 @@ pub(super) fn probe(
 ) -> ProbeResult {
     let report: ReachReport =
         http::body(agent, "/reach").and_then(|b| serde_json::from_str(&b).ok()).unwrap_or_default();
-    let shut: Vec<_> = report.shut.iter().cloned().collect();
+    let blocked: Vec<_> = report.shut.iter().cloned().collect();
     let leads: Vec<_> = report.leads.iter().cloned().collect();
-    let left = |election: &String| {
+    let failure = |election: &String| {
         let outdated = report.outdated.get(election).map(|generation| wire::reach::outdated(election, *generation));
         outdated.or_else(|| {
             let (other, maintenance) = (report.yields.get(election)?, report.maintenance.has(&report.host));
-            let silent = |ports: &Vec<_>| {
+            let has_closed_port = |ports: &Vec<_>| {
                 net::probe_ports(&ports.iter().copied().collect(), PROBE_TIMEOUT).values().any(|open| !open)
             };
-            (maintenance || !peer_addresses.get(election).is_some_and(silent))
+            (maintenance || !peer_addresses.get(election).is_some_and(has_closed_port))
                 .then(|| wire::reach::yield_note(election, other, maintenance, report.handicaps.get(election)))
         })
     };
-    // No other candidate is fit, so the host keeps serving.
+    // A stalling unit is only a warning here: no other candidate is eligible, so the host keeps serving.
     let stalls = elections.iter().find_map(|election| match report.handicaps.get(election)? {
         Degradation::Stalling(unit) => Some(Note::new("unit-stalling").with("unit", unit)),
         Degradation::ImpairedNetwork => None,
     });
-    let seen =
-        elections.iter().find_map(left).map_or(ProbeResult { note: stalls, ..ProbeResult::good() }, ProbeResult::bad);
+    let seen = elections
+        .iter()
+        .find_map(failure)
+        .map_or(ProbeResult { note: stalls, ..ProbeResult::good() }, ProbeResult::bad);
     let readings =
-        [(reading::BLOCKED_PROBES, shut), (wire::LEADS, leads)].into_iter().filter(|(_, names)| !names.is_empty());
+        [(reading::BLOCKED_PROBES, blocked), (wire::LEADS, leads)].into_iter().filter(|(_, names)| !names.is_empty());
     readings.fold(seen, |seen, (reading, names)| seen.reading(reading, names.join(" ")))
 }

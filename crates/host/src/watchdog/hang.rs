@@ -11,9 +11,9 @@ use host_system::procfs::Status;
 const STOPPED_ROUNDS: u32 = 3;
 /// Rounds without progress after which workers are woken up, in case they are idle.
 const IDLE_ROUNDS: u32 = 4;
-/// Rounds without progress after which they count as hung.
+/// Rounds without progress after which workers count as hung.
 const BLOCKED_ROUNDS: u32 = 12;
-/// The same in uninterruptible sleep, which a slow disk can cause.
+/// The same limit for uninterruptible sleep, which a slow disk can cause.
 const DISK_ROUNDS: u32 = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,9 +45,10 @@ pub(super) struct HangDetector {
 }
 
 impl HangDetector {
-    /// Takes one round's threads of a unit. `wake` gives the workers something to do, and returns whether it could.
+    /// Evaluates one round's sample of a unit's threads. `wake` gives the workers work, and returns whether it
+    /// succeeded.
     ///
-    /// Progress of any worker counts, unless the unit has an `essential` process: then only that one's does.
+    /// Progress of any worker counts, unless the unit has an `essential` process: then only its progress counts.
     pub fn is_hung(&mut self, threads: Vec<Thread>, essential: Option<u32>, wake: impl FnOnce() -> bool) -> bool {
         let stalled = |thread: &Thread| thread.state != 'R' && self.previous.contains(thread);
         let stopped = threads.iter().any(|thread| matches!(thread.state, 'T' | 't') && stalled(thread));
@@ -93,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn starved_slow_traced_and_idle_processes_are_not() {
+    fn starved_slow_traced_and_idle_processes_are_not_hung() {
         assert_eq!(detected('S', 'R', u32::MAX, true), None);
         assert_eq!(detected('S', 'D', 40, true), None);
         assert_eq!(detected('S', 't', 1, true), None);

@@ -13,7 +13,7 @@ use host_system::{Error, store, systemd};
 
 const INSTANCE: &str = "\nvrrp_instance ";
 
-/// The contents of keepalived's files that name interfaces.
+/// The contents of keepalived's files that contain interface names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Files {
     settings: String,
@@ -25,7 +25,8 @@ impl Files {
         Some(Self { settings: fs::read_to_string(VIP_SETTINGS).ok()?, drop_in: fs::read_to_string(VIP_DROP_IN).ok()? })
     }
 
-    /// The files for these `interfaces` of the host's own addresses; `None` if nothing has moved.
+    /// The files rewritten for `interfaces`, which maps the host's addresses to their interfaces; `None` if nothing
+    /// changes.
     pub(super) fn following(&self, cluster_address: IpAddr, interfaces: &BTreeMap<IpAddr, String>) -> Option<Self> {
         let mut sections: Vec<String> = self.settings.split(INSTANCE).map(str::to_owned).collect();
         let mut drop_in = self.drop_in.clone();
@@ -51,7 +52,7 @@ impl Files {
     pub(super) fn install(&self) -> Result<(), Error> {
         store::replace(VIP_DROP_IN.as_ref(), self.drop_in.as_bytes(), 0o644)?;
         systemd::reload()?;
-        // Last, so that an earlier failure is retried in the next round.
+        // Written last, so that an earlier failure is retried in the next round.
         store::replace(VIP_SETTINGS.as_ref(), self.settings.as_bytes(), 0o644)?;
         command::succeed("systemctl", &["--no-block", "try-restart", VIP_UNIT], DEFAULT_TIMEOUT).map(drop)
     }
@@ -80,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn each_instance_follows_its_own_address() {
+    fn each_vrrp_instance_moves_to_the_interface_of_its_source_address() {
         let (cluster, service) = (IpAddr::from([10, 0, 0, 1]), IpAddr::from([10, 0, 1, 1]));
         for (before, now) in
             [(["e0", "e1"], ["br0", "e1"]), (["e0", "e0"], ["e0", "e0.7"]), (["e0", "e1"], ["e1", "e0"])]

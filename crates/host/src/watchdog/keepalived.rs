@@ -25,7 +25,7 @@ pub(super) fn held_addresses() -> Option<Vec<IpNet>> {
     match unit.get("ActiveState")?.as_str() {
         "active" => {}
         "inactive" | "failed" => return Some(vec![]),
-        // While it starts, the signal would terminate it.
+        // SIGUSR1 would terminate keepalived while it is starting.
         _ => return (unit.get("SubState")? == "auto-restart").then(Vec::new),
     }
     let pid: i32 = unit.get("MainPID")?.parse().ok().filter(|pid| *pid > 1)?;
@@ -33,8 +33,8 @@ pub(super) fn held_addresses() -> Option<Vec<IpNet>> {
     let remove_dumps = || ["", "_parent", "_check"].into_iter().for_each(|part| drop(fs::remove_file(path(part))));
     remove_dumps();
     kill(Pid::from_raw(pid), Signal::SIGUSR1).ok()?;
-    let (begun, mut held) = (Instant::now(), None);
-    while held.is_none() && begun.elapsed() < DUMP_TIMEOUT {
+    let (started, mut held) = (Instant::now(), None);
+    while held.is_none() && started.elapsed() < DUMP_TIMEOUT {
         std::thread::sleep(POLL_INTERVAL);
         // Any account can create files in /tmp.
         if fs::symlink_metadata(path("")).is_ok_and(|file| file.is_file() && file.uid() == 0) {
@@ -45,7 +45,7 @@ pub(super) fn held_addresses() -> Option<Vec<IpNet>> {
     held
 }
 
-/// `None` for a dump that is incomplete or in an unknown format, so that it never costs the holder its address.
+/// `None` if the dump is incomplete or in an unknown format, so that a parse failure never removes a held address.
 fn parse_dump(dump: &str) -> Option<Vec<IpNet>> {
     let (topology, _) = dump.split_once("< VRRP Topology >")?.1.split_once("\n------<")?;
     let address = |line: &str| {

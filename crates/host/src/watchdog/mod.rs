@@ -1,7 +1,8 @@
 //! The watchdog: restarts keepalived and the proxies when they hang, and keeps each virtual IP on one host.
 //!
-//! A virtual IP is held either under a lease, with a lifetime that the kernel enforces, or by keepalived as VRRP master.
-//! So a permanent copy that keepalived does not claim is stray, whichever program added it.
+//! A virtual IP is held either under a lease, with a lifetime that the kernel enforces, or by keepalived as VRRP
+//! master. So a permanent assignment of it (a *copy*) that keepalived does not claim is stray, whichever program added
+//! it.
 
 mod hang;
 mod interfaces;
@@ -33,7 +34,8 @@ const ROUND_INTERVAL: Duration = Duration::from_millis(500);
 const GRACE_ROUNDS: u32 = 3;
 /// Rounds before keepalived is queried again after it did not answer.
 const RETRY_ROUNDS: u32 = 10;
-/// The same after it confirmed a copy. It logs each query, and removes its own address when it stops being master.
+/// Rounds before keepalived is queried again after it confirmed a copy. It logs each query, and removes its own address
+/// when it stops being master.
 const RECHECK_ROUNDS: u32 = 600;
 
 struct Watchdog {
@@ -78,7 +80,7 @@ impl Watchdog {
         let hung: Vec<_> =
             config.units.iter().filter(|(name, wakeup)| self.is_hung(name, wakeup)).map(|(name, _)| name).collect();
         let mut outcome = self.check_addresses(config, hung.iter().any(|name| *name == VIP_UNIT));
-        // A drill's prediction is for a unit that stays frozen.
+        // A unit that a drill has frozen must stay frozen, because the drill's prediction assumes that.
         for name in hung.into_iter().filter(|name| !faults::is_frozen(&self.store, name)) {
             self.detectors.remove(name);
             outcome = outcome.and(restart(name));
@@ -157,7 +159,8 @@ impl Watchdog {
     }
 }
 
-/// Whether a worker now has something to do. The kernel queues a connection even if no worker accepts it.
+/// Gives a worker work, and returns whether it is now pending. The kernel queues a connection even if no worker accepts
+/// it.
 fn wake(wakeup: &Wakeup) -> bool {
     match wakeup {
         Wakeup::Timer => true,
@@ -168,7 +171,7 @@ fn wake(wakeup: &Wakeup) -> bool {
     }
 }
 
-/// An answered connection is no evidence against idle workers: a DNAT rule may have sent it to another server.
+/// An answered connection does not prove that the workers were woken: a DNAT rule may have sent it to another server.
 fn is_unanswered(mut stream: TcpStream) -> bool {
     let sent = stream.set_read_timeout(Some(ROUND_INTERVAL)).and_then(|()| stream.shutdown(Shutdown::Write));
     sent.and_then(|()| stream.read_exact(&mut [0])).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)

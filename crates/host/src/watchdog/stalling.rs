@@ -8,7 +8,7 @@ use host_system::{Error, clock, history, json_file};
 use wire::Note;
 use wire::watchdog::{STALLING, Stalling};
 
-/// Longer than a round in which keepalived does not answer.
+/// Longer than a watchdog round that waits for an unresponsive keepalived.
 const REPORT_LIFETIME: Duration = Duration::from_secs(10);
 
 #[derive(Default)]

@@ -1,4 +1,4 @@
-//! Checks that the import's account sees everything. A server hides objects from other accounts without an error.
+//! Checks that the import's account can read all objects. A server silently hides objects that an account may not read.
 
 use wire::database::import::{Options, SourceServer};
 use wire::sql::quoted_string;
@@ -17,9 +17,9 @@ pub fn missing_privileges(server: &SourceServer, schemas: &[String], options: &O
     let hidden =
         grants.revoked_schemas().filter(|name| options.schemas.is_empty() && super::is_application_schema(name));
     for schema in schemas.iter().map(String::as_str).chain(hidden) {
-        let lacking: Vec<&str> = READ_PRIVILEGES.into_iter().filter(|privilege| !has(schema, privilege)).collect();
-        let statement = grant(server, &lacking, &schema_pattern(schema));
-        if !lacking.is_empty() && !missing.contains(&statement) {
+        let absent: Vec<&str> = READ_PRIVILEGES.into_iter().filter(|privilege| !has(schema, privilege)).collect();
+        let statement = grant(server, &absent, &schema_pattern(schema));
+        if !absent.is_empty() && !missing.contains(&statement) {
             missing.push(statement);
         }
     }
@@ -38,7 +38,7 @@ pub fn missing_privileges(server: &SourceServer, schemas: &[String], options: &O
     missing
 }
 
-pub(super) fn grant(server: &SourceServer, privileges: &[&str], on: &str) -> String {
+pub(super) fn grant(server: &SourceServer, privileges: &[&str], scope: &str) -> String {
     let (user, host) = server.account.rsplit_once('@').unwrap_or((&server.account, "%"));
-    format!("GRANT {} ON {on} TO {}@{};", privileges.join(", "), quoted_string(user), quoted_string(host))
+    format!("GRANT {} ON {scope} TO {}@{};", privileges.join(", "), quoted_string(user), quoted_string(host))
 }

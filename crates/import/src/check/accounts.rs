@@ -16,7 +16,7 @@ use crate::lexer::quote;
 
 /// Owns the objects whose definer is not imported. As their owner, root would let them write to a read-only replica.
 pub(super) const SUBSTITUTE_DEFINER: (&str, &str) = ("quorate_definer", "localhost");
-/// MariaDB's hash that no password matches. Unlike `ACCOUNT LOCK`, it ends when a password is set in any way.
+/// MariaDB's hash that no password matches. Unlike `ACCOUNT LOCK`, setting a password in any way enables the login.
 const NO_PASSWORD: &str = "*THISISNOTAVALIDPASSWORDTHATCANBEUSEDHERE";
 const SYSTEM_USERS: [&str; 7] = ["", "PUBLIC", "debian-sys-maint", "mariadb.sys", "mysql", "quorate", "rdsadmin"];
 const SYSTEM_PREFIXES: [&str; 4] = ["mysql.", "mysql_innodb_", "quorate-", "quorate_"];
@@ -26,7 +26,7 @@ struct Source<'c> {
     accounts: BTreeMap<AccountId, (&'c Account, Grants)>,
 }
 
-/// Also returns the accounts that can remain the definers of their objects.
+/// Returns the planned accounts, and the accounts that can remain the definers of their objects.
 pub(super) fn convert(
     context: &mut Context<'_>,
     catalog: &Catalog,
@@ -87,11 +87,11 @@ impl Source<'_> {
     /// The account's own privileges, and those of these roles and of all roles that they include.
     fn privileges(&self, id: &AccountId, roles: &[AccountId]) -> Privileges {
         let (mut privileges, mut seen) = (Privileges::default(), BTreeSet::new());
-        let mut open: Vec<&AccountId> = roles.iter().chain([id]).collect();
-        while let Some(next) = open.pop() {
+        let mut pending: Vec<&AccountId> = roles.iter().chain([id]).collect();
+        while let Some(next) = pending.pop() {
             if let Some((_, grants)) = self.accounts.get(next).filter(|_| seen.insert(next)) {
                 privileges.add(self.catalog, grants);
-                open.extend(grants.roles.iter().filter(|_| next != id));
+                pending.extend(grants.roles.iter().filter(|_| next != id));
             }
         }
         privileges
@@ -107,8 +107,8 @@ impl Source<'_> {
         equivalents.map(|((_, host), _)| host_pattern(host)).collect()
     }
 
-    /// MariaDB has one default role, and activates none for a definer. A role that already exists on the target may have
-    /// other privileges. In these cases, the account gets the privileges of its default roles directly.
+    /// MariaDB allows only one default role and activates none for a definer, and a role that already exists on the
+    /// target may have other privileges. In these cases, the account gets the privileges of its default roles directly.
     fn grants_of_new_user(
         &self,
         id: &AccountId,

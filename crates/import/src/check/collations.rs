@@ -52,7 +52,8 @@ fn substitutes(collation: &str) -> Vec<String> {
     names
 }
 
-/// A collation without a substitute is unchanged: its character set is unknown too, which is reported as the cause.
+/// Maps a collation to the target's. Without a substitute it is returned unchanged: its character set is then unknown
+/// too, and is reported instead.
 pub(super) fn convert(context: &mut Context<'_>, collation: &str, subject: &str) -> String {
     let (collation, known) = (canonical(collation), &context.target.collations);
     if known.contains(&collation) {
@@ -87,7 +88,7 @@ pub(super) fn implied_collation(context: &mut Context<'_>, charset: &str, subjec
     Some(collation)
 }
 
-/// The character set and the collation of a schema.
+/// Returns the schema's character set and collation on the target.
 pub(super) fn of_schema(context: &mut Context<'_>, schema: &Schema) -> (Option<String>, Option<String>) {
     let charset = schema.charset.as_deref().map(canonical);
     if let Some(charset) = &charset {
@@ -129,7 +130,7 @@ fn infer(schema: &Schema, version: &str) -> Option<String> {
     most_common.or_else(|| (!version.is_empty()).then(|| default_of("utf8mb4", version)))
 }
 
-/// The source's name for the default collation of a table that states one, or a character set.
+/// A table's default collation as the source names it; `None` if the table states no collation or character set.
 fn of_table(create: &str, version: &str) -> Option<String> {
     let statement = Statement::new(create, "");
     let option = |phrase: &str| {
@@ -154,7 +155,7 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
         } else if statement.is_any(index, &["CHARSET", "CHARACTER SET"]) {
             let at = statement.value(index + 1 + usize::from(statement.is(index, "CHARACTER")));
             let charset = canonical(&statement.name(at));
-            // In a program, `charset` can be a column, and `SET CHARACTER SET` takes no collation.
+            // In a stored program, `charset` can be a column, and `SET CHARACTER SET` takes no collation.
             let before = statement.text(index - 1).to_ascii_lowercase();
             let follows_type = [")", "char", "text"].iter().any(|end| before.ends_with(end));
             let table = if is_table { Some(statement.all()) } else { table_statement(statement, index) };
@@ -181,7 +182,7 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
     }
 }
 
-/// The statement of a program that defines a table and contains `index`, without the query that fills the table.
+/// The `CREATE TABLE` or `ALTER TABLE` statement in a stored program that contains `index`, without its `SELECT`.
 fn table_statement(statement: &Statement<'_>, index: usize) -> Option<Range<usize>> {
     const STARTS: [&str; 3] = ["CREATE TABLE", "CREATE TEMPORARY TABLE", "ALTER TABLE"];
     let is_inside = |at: &usize| !statement.is_any(*at, &[";", "SELECT"]);

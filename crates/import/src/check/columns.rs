@@ -9,7 +9,7 @@ use super::differences;
 use super::statement::Statement;
 use crate::lexer::{Kind, quote};
 
-/// Attributes without a counterpart, which take one value.
+/// MySQL attributes that MariaDB lacks. Each takes one value.
 const STORAGE_ATTRIBUTES: [&str; 4] = ["COLUMN_FORMAT", "STORAGE", "ENGINE_ATTRIBUTE", "SECONDARY_ENGINE_ATTRIBUTE"];
 /// MariaDB's JSON functions reject documents that are nested this deeply.
 const JSON_DEPTH_LIMIT: u32 = 32;
@@ -28,12 +28,12 @@ pub(super) struct Column {
 pub(super) fn convert(
     context: &mut Context<'_>,
     statement: &mut Statement<'_>,
-    at: Range<usize>,
+    definition: Range<usize>,
     table: &str,
 ) -> Column {
-    let name = statement.name(at.start);
+    let name = statement.name(definition.start);
     let subject = format!("{table}.{name}");
-    let (kind, attributes) = (at.start + 1, at.start + 2..at.end);
+    let (kind, attributes) = (definition.start + 1, definition.start + 2..definition.end);
     let find = |phrase| statement.find(attributes.clone(), phrase);
     let (not_null, invisible, srid) = (find("NOT NULL"), find("INVISIBLE"), find("SRID"));
     let (null, not_secondary, has_default) = (find("NULL"), find("NOT SECONDARY"), find("DEFAULT").is_some());
@@ -48,14 +48,14 @@ pub(super) fn convert(
         is_binary_json: statement.is(kind, "json") && context.is_from_mysql(),
     };
 
-    differences::check_column(context, statement, at.clone(), &subject);
+    differences::check_column(context, statement, definition.clone(), &subject);
     if statement.is(kind, "vector") && context.is_from_mysql() {
         context.refuse(Note::new("import-check-vector"), &subject);
     }
     if column.is_binary_json {
         statement.replace(kind, "longtext CHARACTER SET utf8mb4 COLLATE utf8mb4_bin");
         if !has_check {
-            statement.insert(at.end, &json_check(&quote(&name)));
+            statement.insert(definition.end, &json_check(&quote(&name)));
         }
         context.report_conversion(Note::new("import-check-json"), &subject);
     }
@@ -82,7 +82,7 @@ pub(super) fn convert(
         statement.remove(range);
         context.report_conversion(Note::new("import-check-storage-options"), table);
     }
-    if suspect_literals(statement, at).next().is_some() {
+    if suspect_literals(statement, definition).next().is_some() {
         context.warn(Note::new("import-check-lost-characters"), &subject);
     }
     column
@@ -96,10 +96,10 @@ fn json_check(column: &str) -> String {
 }
 
 /// The default value and the `ENUM` or `SET` members in which the server may have printed `?` for another character.
-pub(super) fn suspect_literals(statement: &Statement<'_>, at: Range<usize>) -> impl Iterator<Item = usize> {
-    let has_members = statement.is_any(at.start + 1, &["enum (", "set ("]);
-    let members = if has_members { statement.inside(at.start + 2) } else { 0..0 };
-    members.chain(statement.find(at, "DEFAULT").map(|index| index + 1)).filter(move |&index| {
+pub(super) fn suspect_literals(statement: &Statement<'_>, definition: Range<usize>) -> impl Iterator<Item = usize> {
+    let has_members = statement.is_any(definition.start + 1, &["enum (", "set ("]);
+    let members = if has_members { statement.inside(definition.start + 2) } else { 0..0 };
+    members.chain(statement.find(definition, "DEFAULT").map(|index| index + 1)).filter(move |&index| {
         statement.is_kind(index, Kind::Text) && statement.text(index).contains(['?', char::REPLACEMENT_CHARACTER])
     })
 }

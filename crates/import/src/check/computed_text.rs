@@ -44,7 +44,7 @@ fn differing_default(context: &mut Context<'_>, subject: &str) -> Option<String>
 
 /// A view's strings keep the collation of its creator, whereas functions such as `DATE_FORMAT` use that of the querying
 /// client. No `utf8mb4` collation suits all clients: MySQL 8's libraries get `collation_server` or `utf8mb4_0900_ai_ci`, and
-/// others get the default of the character set. A `utf8mb3` string yields to all of them, and to every column.
+/// others get the default of the character set. A `utf8mb3` string is coerced to any of them, and to any column's.
 fn view_collation(context: &mut Context<'_>, statement: &mut Statement<'_>, original: &str, subject: &str) -> String {
     let default = target_default(context, CHARSET);
     let was_default = original == "utf8mb4_0900_ai_ci" || original == default_of(CHARSET, &context.source.version);
@@ -93,7 +93,8 @@ fn cast_end(statement: &Statement<'_>, index: usize) -> Option<usize> {
     (is_type && (end == index + 1 || statement.is(index - 1, "AS"))).then_some(end)
 }
 
-/// MariaDB stores a view without the `COLLATE` inside a `CAST`. One after it would override the collation of any column.
+/// MariaDB stores a view without the `COLLATE` inside a `CAST`. A `COLLATE` after the `CAST` would override the
+/// collation of any column.
 fn check_conversions(context: &mut Context<'_>, statement: &Statement<'_>, subject: &str) {
     let ends = ["USING utf8mb4 )", "CHARSET utf8mb4 )", "CHARACTER SET utf8mb4 )"];
     let is_conversion = |index: usize| {
@@ -109,7 +110,7 @@ fn check_conversions(context: &mut Context<'_>, statement: &Statement<'_>, subje
     }
 }
 
-/// Converts the expressions that name `utf8mb4` and take no `COLLATE` clause, without changing their coercibility.
+/// Converts the expressions that specify `utf8mb4` and take no `COLLATE` clause, without changing their coercibility.
 fn rewrite_program(context: &mut Context<'_>, statement: &mut Statement<'_>, connection: Option<&str>, subject: &str) {
     let prepares = statement.all().any(|index| statement.is(index, "PREPARE"));
     for index in statement.all().skip(1) {

@@ -21,20 +21,25 @@ const SPATIAL_TYPES: [&str; 9] = [
     "polygon",
 ];
 
-/// `at` is the column's definition.
-pub(super) fn check_column(context: &mut Context<'_>, statement: &Statement<'_>, at: Range<usize>, subject: &str) {
+pub(super) fn check_column(
+    context: &mut Context<'_>,
+    statement: &Statement<'_>,
+    definition: Range<usize>,
+    subject: &str,
+) {
     if !context.is_from_mysql() {
         return;
     }
-    let (kind, attributes) = (at.start + 1, at.start + 2..at.end);
+    let (kind, attributes) = (definition.start + 1, definition.start + 2..definition.end);
     if settings::is_rounding_lost(context) && statement.is_any(kind, &TEMPORAL_TYPES) && !statement.is(kind + 1, "( 6")
     {
         let note = Note::new("import-check-fractional-seconds").with("modes", settings::recommended_sql_mode(context));
         context.warn(note, subject);
     }
-    // MySQL 5 calculates on a plane too. Finding the SRIDs that are in use would read the whole table.
-    let knows_axes = release(&context.source.version).0 != 5;
-    if knows_axes && statement.is_any(kind, &SPATIAL_TYPES) && statement.find(attributes.clone(), "SRID").is_none() {
+    // Like MariaDB, MySQL 5 uses planar coordinates. Finding the SRIDs that are in use would read the whole table.
+    let has_axis_order = release(&context.source.version).0 != 5;
+    if has_axis_order && statement.is_any(kind, &SPATIAL_TYPES) && statement.find(attributes.clone(), "SRID").is_none()
+    {
         context.warn(Note::new("import-check-axis-order"), subject);
     }
     if let Some(index) = statement.find(attributes, "AS (").filter(|_| !statement.is(kind, "json"))

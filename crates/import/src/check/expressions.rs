@@ -39,7 +39,7 @@ const MISSING_FUNCTIONS: [(&str, (u32, u32)); 17] = [
     ("vector_to_string (", NEVER),
 ];
 
-/// `is_program`: the server resolves its functions only when it runs.
+/// `is_program` is true for a stored program, whose functions the server resolves only at run time.
 pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, subject: &str, is_program: bool) {
     if !context.is_from_mysql() {
         return;
@@ -50,7 +50,7 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
         if !["(", ".", "-", "of", "OF"].contains(&statement.text(index + 1)) || statement.is_removed(index) {
             continue;
         }
-        // A schema can have its own function of such a name.
+        // A schema can define a stored function with the same name.
         if statement.is_any(index - 1, &[".", "FUNCTION"]) || is_before_8 && statement.is_any(index, &NEW_IN_8) {
             continue;
         }

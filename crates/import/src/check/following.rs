@@ -1,4 +1,5 @@
-//! Decides whether the source's binary log can be followed, which tables wait for the cutover, and how long that takes.
+//! Decides whether the source's binary log can be followed (replicated), which tables are deferred to the cutover, and
+//! the resulting downtime.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +10,7 @@ use super::context::{Context, release};
 use super::grants::Grants;
 use crate::Plan;
 
-/// A variable, and the value that following needs. A server that lacks the variable behaves as needed.
+/// The variable values that following requires. A server that lacks a variable meets the requirement.
 const LOG_SETTINGS: [(&str, &str); 5] = [
     ("log_bin", "ON"),
     ("binlog_format", "ROW"),
@@ -19,9 +20,9 @@ const LOG_SETTINGS: [(&str, &str); 5] = [
 ];
 /// One privilege of each group is needed.
 const LOG_PRIVILEGES: [&[&str]; 2] = [&["REPLICATION SLAVE"], &["REPLICATION CLIENT", "BINLOG MONITOR"]];
-/// A busy MySQL server has no snapshot with a position unless it is locked, globally or table by table.
+/// On a busy MySQL server, a snapshot with a binlog position needs a global lock or table locks.
 const GLOBAL_LOCK_PRIVILEGES: &[&str] = &["RELOAD", "FLUSH_TABLES"];
-/// The worker reads no log while it copies or compares.
+/// The worker does not read the binary log while it copies or compares.
 const MIN_RETENTION_HOURS: f64 = 24.0;
 /// Conservative rates for an estimate; the worker replaces it with a measured one.
 const COMPARED_BYTES_PER_SECOND: u64 = 30 << 20;
@@ -43,9 +44,9 @@ pub fn connected_tables(plan: &Plan, tables: impl IntoIterator<Item = TableId>) 
             }
         }
     }
-    let (mut found, mut open) = (BTreeSet::new(), Vec::from_iter(tables));
-    while let Some(id) = open.pop() {
-        open.extend(neighbours.remove(&id).unwrap_or_default());
+    let (mut found, mut pending) = (BTreeSet::new(), Vec::from_iter(tables));
+    while let Some(id) = pending.pop() {
+        pending.extend(neighbours.remove(&id).unwrap_or_default());
         found.insert(id);
     }
     found
@@ -102,7 +103,7 @@ fn obstacles(context: &Context<'_>, grants: &Grants, schemas: &[String]) -> Vec<
     if !settings.is_empty() {
         notes.push(Note::new("import-check-log-settings").with("settings", settings.join(", ")));
     }
-    // Such a log is served only from a GTID, not from a position.
+    // A binary log stored in InnoDB can be read only from a GTID, not from a file position.
     if context.source_variable("binlog_storage_engine").eq_ignore_ascii_case("innodb") {
         notes.push(Note::new("import-check-log-engine"));
     }
@@ -158,7 +159,7 @@ fn check_cutover(context: &mut Context<'_>, grants: &Grants) {
     }
 }
 
-/// The statement that gives the import's account the first privilege of each group of which it has none.
+/// The `GRANT` that the import's account needs: the first privilege of each group from which it has none.
 fn grant_for(context: &Context<'_>, grants: &Grants, groups: &[&[&str]]) -> Option<String> {
     let missing = groups.iter().filter(|group| !group.iter().any(|privilege| grants.has_global(privilege)));
     let missing: Vec<&str> = missing.map(|group| group[0]).collect();

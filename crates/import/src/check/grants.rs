@@ -124,7 +124,7 @@ fn privilege(line: &Statement<'_>, range: Range<usize>) -> (String, Vec<String>)
     (if name == "ALL" { ALL.to_owned() } else { name }, columns)
 }
 
-/// SQL's `LIKE`.
+/// Matches `name` against an SQL `LIKE` pattern.
 pub(super) fn matches(pattern: &str, name: &str) -> bool {
     let (mut pattern, mut rest) = (pattern.chars(), name.chars());
     let is_equal = match pattern.next() {

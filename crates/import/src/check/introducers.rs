@@ -1,7 +1,7 @@
 //! Strings with a character set introducer, which MySQL 8 prints in every expression of a table.
 //!
-//! MariaDB stores such a string without its escapes, and its other bytes as `\xE8`. It then fails to parse the expression,
-//! or silently reads `xE8`.
+//! MariaDB stores such a string without its escapes, and non-ASCII bytes in the form `\xE8`. It then fails to parse the
+//! expression, or silently reads `xE8`.
 
 use wire::Note;
 

@@ -7,8 +7,8 @@ use super::columns::suspect_literals;
 use super::statement::Statement;
 use crate::lexer::{Kind, quote};
 
-/// `table` is the quoted name. `query` returns the only value of a query on the source, if it has one. A literal that no
-/// row reveals stays as it is, and the check reports it.
+/// `table` is the quoted name. `query` runs a query on the source and returns its single value, if any. Literals that
+/// occur in no row cannot be recovered; the check reports them.
 pub fn restore_literals<E>(
     create: String,
     table: &str,

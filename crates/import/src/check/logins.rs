@@ -1,4 +1,4 @@
-//! Finds the accounts whose host keeps their clients from logging in to the cluster.
+//! Finds the accounts whose host pattern prevents their clients from logging in to the cluster.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -31,7 +31,7 @@ pub(super) fn check_host(
     }
 }
 
-/// As a server with `skip_name_resolve` compares an account's host with a client's address.
+/// Whether an account's host pattern matches a client address, as on a server with `skip_name_resolve`.
 fn covers(host: &str, address: IpAddr) -> bool {
     let network = host.split_once('/').map(|(base, mask)| (base.parse::<Ipv4Addr>(), mask.parse::<Ipv4Addr>()));
     match (network, address) {

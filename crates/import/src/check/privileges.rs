@@ -80,28 +80,28 @@ impl Privileges {
         let objects = schema.objects.iter().filter(|it| it.kind == kind && is_named(&it.name)).map(|it| &it.create);
         let Some(create) = tables.chain(objects).next().map(|create| create.to_lowercase()) else { return };
         let prefix = grant.routine.as_ref().map(|routine| format!("{routine} ")).unwrap_or_default();
-        let on = format!("{prefix}{}.{}", quote(&schema.name), quote(&grant.name));
+        let scope = format!("{prefix}{}.{}", quote(&schema.name), quote(&grant.name));
         for (privilege, columns) in &grant.privileges {
             if !is_schema_privilege(privilege) {
                 self.dropped.insert(privilege.clone());
             } else if columns.is_empty() {
-                self.keep(&on, privilege);
+                self.keep(&scope, privilege);
             }
             for column in columns.iter().map(|name| quote(name)).filter(|name| create.contains(&name.to_lowercase())) {
-                self.keep(&on, &format!("{privilege} ({column})"));
+                self.keep(&scope, &format!("{privilege} ({column})"));
             }
         }
     }
 
-    fn keep(&mut self, on: &str, privilege: &str) {
-        self.kept.entry(on.to_owned()).or_default().insert(privilege.to_owned());
+    fn keep(&mut self, scope: &str, privilege: &str) {
+        self.kept.entry(scope.to_owned()).or_default().insert(privilege.to_owned());
     }
 
     pub fn statements(&self, grantee: &str) -> Vec<String> {
-        let statement = |(on, privileges): (&String, &BTreeSet<String>)| {
+        let statement = |(scope, privileges): (&String, &BTreeSet<String>)| {
             let has_all = privileges.contains(ALL) || SCHEMA_PRIVILEGES.split(',').all(|it| privileges.contains(it));
             let list = if has_all { ALL.to_owned() } else { Vec::from_iter(privileges.iter().cloned()).join(", ") };
-            format!("GRANT {list} ON {on} TO {grantee}")
+            format!("GRANT {list} ON {scope} TO {grantee}")
         };
         self.kept.iter().map(statement).collect()
     }

@@ -50,15 +50,15 @@ pub(super) fn check(context: &mut Context<'_>, catalog: &Catalog, options: &Opti
 
 fn check_case(context: &mut Context<'_>, catalog: &Catalog) {
     const SETTING: &str = "lower_case_table_names";
-    let folds = |value: &str| value == "1" || value == "2";
-    if folds(context.target_variable(SETTING)) {
+    let is_case_insensitive = |value: &str| value == "1" || value == "2";
+    if is_case_insensitive(context.target_variable(SETTING)) {
         for schema in &catalog.schemas {
             let tables = schema.tables.iter().map(|table| format!("{}.{}", schema.name, table.name));
             for name in tables.chain([schema.name.clone()]).filter(|name| name.chars().any(char::is_uppercase)) {
                 context.refuse(Note::new("import-check-upper-case"), &name);
             }
         }
-    } else if folds(context.source_variable(SETTING)) {
+    } else if is_case_insensitive(context.source_variable(SETTING)) {
         context.report(Severity::Warning, Note::new("import-check-case-sensitive"));
     }
 }

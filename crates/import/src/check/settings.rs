@@ -31,14 +31,14 @@ pub fn variable_names() -> impl Iterator<Item = &'static str> {
 
 /// Whether the definitions of a running server of this kind can be read.
 pub fn is_supported(server: &SourceServer) -> bool {
-    let is_imitation = ["TiDB", "OceanBase", "Vitess"].iter().any(|name| server.version.contains(name));
+    let is_other_product = ["TiDB", "OceanBase", "Vitess"].iter().any(|name| server.version.contains(name));
     match server.flavor {
-        Flavor::MySql => matches!(release(&server.version), (5, 7) | (8 | 9, _)) && !is_imitation,
+        Flavor::MySql => matches!(release(&server.version), (5, 7) | (8 | 9, _)) && !is_other_product,
         Flavor::MariaDb => release(&server.version) >= (10, 1),
     }
 }
 
-/// False if the source is refused as a whole, so that other findings would only distract.
+/// Returns false if the source is refused as a whole. The other checks are then skipped.
 pub(super) fn check_server(context: &mut Context<'_>) -> bool {
     let source = context.source;
     if !source.is_live {
@@ -64,7 +64,7 @@ pub(super) fn check_server(context: &mut Context<'_>) -> bool {
     true
 }
 
-/// The modes that carry over, and those that do not.
+/// Splits `sql_mode` into the modes that are kept and those that are dropped.
 pub(super) fn split_sql_mode<'m>(context: &Context<'_>, modes: &'m str) -> (Vec<&'m str>, Vec<&'m str>) {
     let modes = modes.split(',').filter(|mode| !mode.is_empty() && !mode.starts_with("NOT_USED"));
     modes.partition(|mode| !(context.is_from_mysql() && MYSQL_MODES.contains(mode)))
@@ -151,16 +151,19 @@ fn minutes(offsets: &str) -> Vec<i32> {
 
 /// Such as `UTC+08:00`, or `UTC+01:00/UTC+02:00` with daylight saving time.
 fn offsets(offsets: &str) -> String {
-    let show = |at: i32| format!("UTC{}{:02}:{:02}", if at < 0 { '-' } else { '+' }, at.abs() / 60, at.abs() % 60);
+    let show = |offset: i32| {
+        format!("UTC{}{:02}:{:02}", if offset < 0 { '-' } else { '+' }, offset.abs() / 60, offset.abs() % 60)
+    };
     minutes(offsets).into_iter().map(show).collect::<Vec<_>>().join("/")
 }
 
-/// A value for `database.timeZone`, or a placeholder. A server reports only an ambiguous abbreviation of its host's zone.
+/// A value for `database.timeZone`, or a placeholder, because a server reports only an ambiguous abbreviation of its
+/// host's time zone.
 fn zone_name(time_zone: &str, offsets: &str) -> String {
     match minutes(offsets)[..] {
         _ if time_zone.contains('/') => time_zone.to_owned(),
         [0] => "UTC".to_owned(),
-        // These names have the opposite sign.
+        // `Etc/GMT` names have the opposite sign.
         [offset] if offset % 60 == 0 => format!("Etc/GMT{:+}", -offset / 60),
         _ => "REGION/CITY".to_owned(),
     }

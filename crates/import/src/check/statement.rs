@@ -1,4 +1,4 @@
-//! A statement that is edited token by token. Queries always see the original tokens.
+//! An SQL statement that is edited token by token. Lookups always see the original tokens.
 
 use std::ops::Range;
 
@@ -40,7 +40,7 @@ impl<'s> Statement<'s> {
         self.code.get(index).copied()
     }
 
-    /// Empty beyond the end.
+    /// Empty if `index` is out of range.
     pub fn text(&self, index: usize) -> &'s str {
         self.token(index).map_or("", |token| token.text)
     }
@@ -63,7 +63,7 @@ impl<'s> Statement<'s> {
         phrases.iter().any(|phrase| self.is(index, phrase))
     }
 
-    /// The value of an option whose name ends before `index`.
+    /// The index of an option's value: `index`, or the next one if `index` is `=`.
     pub fn value(&self, index: usize) -> usize {
         index + usize::from(self.is(index, "="))
     }

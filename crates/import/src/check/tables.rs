@@ -12,7 +12,7 @@ use super::{collations, expressions, introducers};
 use crate::PlannedTable;
 use crate::lexer::{Kind, quote};
 
-/// Engines that store their own rows. The others are windows onto data elsewhere.
+/// Engines that store their own rows. The others only access data that is stored elsewhere.
 const CONVERTIBLE_ENGINES: [&str; 8] = ["myisam", "aria", "memory", "heap", "archive", "csv", "tokudb", "rocksdb"];
 /// Options that refer to the source's files or plugins.
 const STORAGE_OPTIONS: [&str; 10] = [
@@ -60,7 +60,7 @@ struct Converter<'c, 'a, 's> {
     is_followable: bool,
 }
 
-/// Also returns whether the table's row events can be applied.
+/// Returns the converted table, and whether its row events can be applied.
 pub(super) fn convert(context: &mut Context<'_>, id: &TableId, table: &Table) -> (PlannedTable, bool) {
     let statement = Statement::new(&table.create, "");
     let is_sequence = statement.is_any(0, &["CREATE SEQUENCE", "CREATE OR REPLACE SEQUENCE"]);

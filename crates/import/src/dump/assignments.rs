@@ -8,18 +8,18 @@ use super::syntax::{Syntax, is_word, quoted_length};
 use super::table::Content;
 use super::values::{literal, not_literal, skip_gap};
 
-/// `bytes` starts with the statement, and has its `SET` at `set`. Returns the statement's length and the new text, which
-/// has as many lines.
+/// `bytes` starts with the statement, and `set` is the offset of its `SET`. Returns the statement's length and the new
+/// text, which has the same number of lines.
 pub(super) fn rewrite(bytes: &[u8], set: usize, syntax: &Syntax) -> Result<(usize, Vec<u8>), Stop> {
     let (mut names, mut values, mut index) = (Vec::new(), Vec::new(), set + "SET".len());
     loop {
         let name = skip_gap(bytes, index, syntax)?;
         let name_end = name + name_length(&bytes[name..], syntax)?;
-        let sign = skip_gap(bytes, name_end, syntax)?;
-        if bytes[sign] != b'=' {
+        let equals = skip_gap(bytes, name_end, syntax)?;
+        if bytes[equals] != b'=' {
             return Err(not_literal());
         }
-        let value = skip_gap(bytes, sign + 1, syntax)?;
+        let value = skip_gap(bytes, equals + 1, syntax)?;
         let parse = if functions::is_call(&bytes[value..])? { functions::call } else { literal };
         let value_end = value + parse(&bytes[value..], syntax, Content::Other, &mut Vec::new())?;
         names.push(&bytes[name..name_end]);

@@ -42,7 +42,7 @@ impl Charset {
         }
     }
 
-    /// The second byte of a character may then look like a backslash or a backtick.
+    /// In these character sets, the second byte of a character can look like a backslash or a backtick.
     pub fn has_pairs(self) -> bool {
         matches!(self, Self::Gbk | Self::Gb2312 | Self::Big5)
     }

@@ -6,7 +6,7 @@ use wire::Note;
 
 use super::utf16::{self, MalformedUtf16};
 
-/// Includes the signature of a tar archive.
+/// Long enough to include the signature of a tar archive.
 const HEAD_BYTES: u64 = 512;
 /// Accepts the output of `zstd --long=31`.
 const ZSTD_WINDOW_LOG: u32 = 31;

@@ -21,11 +21,11 @@ pub(super) enum Structure {
 
 pub(super) struct DumpedTable {
     pub structure: Structure,
-    /// The session's zone at the table's definition.
+    /// The session's time zone when the table was defined.
     pub time_zone: Option<String>,
-    /// The names of the `INSERT` triggers that it has so far.
+    /// The names of the table's `INSERT` triggers so far.
     pub insert_triggers: BTreeSet<String>,
-    /// Above every `AUTO_INCREMENT` value so far.
+    /// Greater than every `AUTO_INCREMENT` value so far.
     pub next_id: u64,
     pub rows: u64,
     pub bytes: u64,
@@ -47,10 +47,10 @@ impl DumpedSchema {
     pub fn add_object(&mut self, object: Object) {
         self.drop_object(object.kind, &object.name);
         if let Some(name) = object::insert_trigger_table(&object) {
-            // A source that ignores case keeps the name as the trigger's author wrote it.
+            // A case-insensitive source keeps the table name as it was typed in the trigger.
             let is_exact = self.tables.contains_key(&name);
-            let is_named = |other: &String| if is_exact { *other == name } else { other.eq_ignore_ascii_case(&name) };
-            if let Some((_, table)) = self.tables.iter_mut().find(|(other, _)| is_named(other)) {
+            let is_match = |other: &String| if is_exact { *other == name } else { other.eq_ignore_ascii_case(&name) };
+            if let Some((_, table)) = self.tables.iter_mut().find(|(other, _)| is_match(other)) {
                 table.insert_triggers.insert(object.name.clone());
             }
         }
@@ -69,7 +69,7 @@ impl DumpedSchema {
 
 pub(super) struct Contents<'s> {
     pub selection: &'s Selection,
-    /// Only the selected ones.
+    /// Only the selected schemas.
     pub schemas: BTreeMap<String, DumpedSchema>,
     pub skipped: BTreeSet<String>,
     /// The schema of the last `USE`.
@@ -82,7 +82,7 @@ impl<'s> Contents<'s> {
         Self { selection, schemas: BTreeMap::new(), skipped: BTreeSet::new(), current: None, has_accounts: false }
     }
 
-    /// Adds a schema that the dump names. `None` if it is not imported.
+    /// Returns the schema, and adds it if it is new. `None` if it is not imported.
     pub fn schema(&mut self, name: &str) -> Result<Option<&mut DumpedSchema>, Note> {
         if let Some(default) = &self.selection.default_schema
             && default != name
@@ -92,9 +92,9 @@ impl<'s> Contents<'s> {
         }
         let is_selected =
             self.selection.schemas.is_empty() || self.selection.schemas.iter().any(|chosen| chosen == name);
-        // A system schema that the operator names is left to the check, which refuses it.
-        let is_named = !self.selection.schemas.is_empty() || self.selection.default_schema.as_deref() == Some(name);
-        if is_selected && (is_named || is_application_schema(name)) {
+        // Keep an explicitly selected system schema, so that the import check refuses it.
+        let is_explicit = !self.selection.schemas.is_empty() || self.selection.default_schema.as_deref() == Some(name);
+        if is_selected && (is_explicit || is_application_schema(name)) {
             return Ok(Some(self.schemas.entry(name.to_owned()).or_default()));
         }
         self.has_accounts |= name == "mysql";
@@ -102,7 +102,7 @@ impl<'s> Contents<'s> {
         Ok(None)
     }
 
-    /// Completes a name with the current schema. `None` if its schema is not imported.
+    /// Qualifies a name with the current schema. `None` if its schema is not imported.
     pub fn resolve(&mut self, name: Name) -> Result<Option<(TableId, &mut DumpedSchema)>, Note> {
         let schema = name.schema.or_else(|| self.current.clone()).or_else(|| self.selection.default_schema.clone());
         let id = TableId { schema: schema.ok_or_else(|| Note::new("import-dump-no-schema"))?, table: name.name };

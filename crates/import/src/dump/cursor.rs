@@ -78,7 +78,7 @@ impl<'t, 's> Cursor<'t, 's> {
         self.with_depths().any(|(_, (token, depth))| depth == 0 && token.is(word))
     }
 
-    /// A parenthesis has the depth of its surroundings.
+    /// The tokens with their index and nesting depth. A parenthesis has the outer depth.
     fn with_depths(self) -> impl Iterator<Item = (usize, (&'t Token<'s>, usize))> {
         let tokens = self.0.iter().scan(0_usize, |depth, token| {
             *depth = depth.saturating_sub(usize::from(token.is(")")));
@@ -99,7 +99,7 @@ pub(super) fn push_token(text: &mut String, token: &Token<'_>, has_ansi_quotes: 
     }
 }
 
-/// Stands in for a removed token, so that its neighbours stay apart.
+/// Appends a space in place of a removed token, so that its neighbours do not merge.
 pub(super) fn push_gap(text: &mut String) {
     if !text.is_empty() && !text.ends_with(char::is_whitespace) {
         text.push(' ');

@@ -10,10 +10,10 @@ use super::settings::Settings;
 use super::statement::State;
 use super::table::{Content, Definition};
 
-/// The number of tables that a finding names.
+/// The maximum number of tables that a finding lists.
 const MAX_NAMED_TABLES: usize = 5;
 
-/// The tables whose rows were written with doubtful settings, or after a trigger.
+/// The tables whose rows were written with possibly lossy settings, or after a trigger.
 #[derive(Default)]
 pub(super) struct SuspectTables {
     /// Their `TIMESTAMP` values are in an unstated time zone.

@@ -1,4 +1,4 @@
-//! What a dump's comments say about its origin and its completeness.
+//! Derives a dump's origin and completeness from its header and trailer comments.
 
 use wire::Note;
 use wire::database::import::{Flavor, SourceServer};
@@ -14,7 +14,7 @@ pub(super) struct Framing {
     has_trailer: Option<bool>,
     version: String,
     mentions_mariadb: bool,
-    /// The schema that the header names.
+    /// The schema name in the header.
     pub database: Option<String>,
     has_routines: bool,
     has_events: bool,
@@ -55,7 +55,7 @@ impl Framing {
         Ok(self.has_trailer.or(are_settings_restored).is_some())
     }
 
-    /// The options without which mysqldump has omitted objects.
+    /// The mysqldump options that were not used, so that objects are missing from the dump.
     pub fn missing_options(&self) -> Vec<&'static str> {
         let options = [("--routines", self.has_routines), ("--events", self.has_events)];
         let missing = options.into_iter().filter(|(_, is_used)| self.has_trailer.is_some() && !is_used);
@@ -77,7 +77,7 @@ fn exporter_version(comment: &str) -> Option<String> {
     } else if comment.contains("SQLyog") {
         after("MySQL - ")?.next()?.to_owned()
     } else {
-        // Such as 80033. Navicat also calls a MariaDB server MySQL.
+        // A number such as 80033. Navicat reports MariaDB servers as MySQL too.
         let number: u32 = after("Source Server Version")?.nth(1)?.parse().ok()?;
         let flavor = if number >= 100_000 { "-MariaDB" } else { "" };
         format!("{}.{}.{}{flavor}", number / 10_000, number / 100 % 100, number % 100)

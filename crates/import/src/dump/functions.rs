@@ -1,7 +1,7 @@
 //! The function calls that export tools and installation scripts write in rows.
 //!
-//! The rows are inserted as root. A call is therefore rebuilt from the names in this file and from checked literals, and each
-//! function depends only on its arguments and the clock.
+//! The rows are inserted as root. A call is therefore rebuilt from the names in this file and from checked literals,
+//! and each function depends only on its arguments and the clock.
 
 use super::input::{Stop, skip};
 use super::syntax::{Syntax, is_word};
@@ -34,7 +34,7 @@ pub(super) fn is_call(bytes: &[u8]) -> Result<bool, Stop> {
     }
     let end = skip(bytes, 0, is_word)?;
     let next = bytes[skip(bytes, end, |byte| byte.is_ascii_whitespace())?];
-    // The length spares NULL the search.
+    // The length check skips the keyword search for NULL.
     Ok(next == b'(' || (end > "NULL".len() && find(CLOCK_KEYWORDS, &bytes[..end]).is_some()))
 }
 
@@ -193,15 +193,15 @@ impl<'p> Parser<'p> {
         self.out.extend(texts.iter().flat_map(|text| text.bytes()));
     }
 
-    /// Surrounds the output from `start` on.
+    /// Wraps `out[start..]` in `before` and `after`.
     fn wrap(&mut self, start: usize, before: &str, after: &str) {
         self.out.splice(start..start, before.bytes());
         self.write(&[after]);
     }
 }
 
-/// MySQL writes `MULTIPOINT((1 2),(3 4))`, but MariaDB reads only `MULTIPOINT(1 2,3 4)`. Blanking the parentheses cannot
-/// change where the string ends.
+/// MySQL writes `MULTIPOINT((1 2),(3 4))`, but MariaDB reads only `MULTIPOINT(1 2,3 4)`. Blanking the parentheses
+/// cannot change where the string ends.
 fn flatten_multipoints(quoted: &[u8]) -> Vec<u8> {
     const KEYWORD: &[u8] = b"MULTIPOINT";
     let mut text = quoted.to_vec();

@@ -1,4 +1,4 @@
-//! A window on the dump's text that grows until one statement or row fits.
+//! A buffer for the dump's text that grows until one statement or row fits.
 
 use std::io::{ErrorKind, Read};
 
@@ -9,7 +9,7 @@ use super::container::read_error;
 
 /// Why a parser has no result.
 pub(super) enum Stop {
-    /// It needs more bytes, and then starts again.
+    /// The parser must be run again with more bytes.
     Incomplete,
     Invalid(Note),
 }
@@ -67,13 +67,13 @@ impl<'r> Input<'r> {
         self.hasher.digest()
     }
 
-    /// Up to `limit` bytes from where the last parser has failed, whatever the window's size is.
+    /// Up to `limit` bytes from the position where the last parser failed, regardless of the buffer size.
     pub fn pending(&mut self, limit: usize) -> &[u8] {
         while self.end - self.start < limit && self.fill() == Ok(true) {}
         &self.buffer[self.start..self.end.min(self.start + limit)]
     }
 
-    /// Makes `text` the next bytes, in place of consumed ones with as many lines.
+    /// Pushes `text` back into the input. It replaces consumed bytes with the same number of lines.
     pub fn unread(&mut self, text: &[u8]) {
         let replaced = self.start.min(text.len());
         self.start -= replaced;
@@ -82,7 +82,7 @@ impl<'r> Input<'r> {
         self.line -= memchr::memchr_iter(b'\n', text).count() as u64;
     }
 
-    /// Consumes as many bytes as the parser returns. It gives up on a parser that needs more than `limit` bytes.
+    /// Consumes as many bytes as the parser returns. Fails if the parser needs more than `limit` bytes.
     pub fn parse<T>(
         &mut self,
         limit: usize,
@@ -106,7 +106,7 @@ impl<'r> Input<'r> {
         }
     }
 
-    /// Fills the whole window, so that the repeated parsing of a long row takes linear time. False at the end.
+    /// Fills the whole buffer, so that the repeated parsing of a long row takes linear time. False at the end.
     fn fill(&mut self) -> Result<bool, Note> {
         if let Some(outcome) = &self.outcome {
             return outcome.clone().map(|()| false);

@@ -9,18 +9,19 @@ use wire::Note;
 use super::settings::Settings;
 use crate::lexer::{self, Kind, Token};
 
-/// The words that a new name can follow.
+/// The keywords that can precede a newly declared name.
 const NAMING_WORDS: &str = "AS CONSTRAINT DATABASE DECLARE EVENT EXISTS FUNCTION INDEX KEY PARTITION PROCEDURE REFERENCES \
      SCHEMA TABLE TRIGGER USE VIEW";
 
 #[derive(Default)]
 pub(super) struct Lookalikes {
-    /// The names with such characters that the file has declared.
+    /// The declared names that contain lookalike characters.
     names: BTreeSet<String>,
 }
 
 impl Lookalikes {
-    /// The first misplaced character of the statement or row that `bytes` starts with, and the number of lines before it.
+    /// The first misplaced character of the statement or row that `bytes` starts with, and the number of lines before
+    /// it.
     pub fn find(&mut self, bytes: &[u8], settings: &Settings) -> Option<(u64, Note)> {
         if bytes.is_ascii() {
             return None;

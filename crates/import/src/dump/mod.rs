@@ -1,7 +1,8 @@
 //! Reads an SQL dump as a stream, and yields its definitions and its rows.
 //!
-//! The file is untrusted, so none of its statements is passed on as it is. Definitions go into a catalog, rows are reduced
-//! to literals and harmless functions of them, and other statements are either known to be irrelevant or refused.
+//! The file is untrusted, so none of its statements is passed on as it is. Definitions go into a catalog, rows are
+//! reduced to literals and harmless functions of them, and other statements are either known to be irrelevant or
+//! refused.
 
 mod assignments;
 mod charset;
@@ -34,7 +35,7 @@ use wire::database::import::{Catalog, Finding, TableId};
 /// The part of a dump that is imported.
 #[derive(Clone, Debug, Default)]
 pub struct Selection {
-    /// The schema for a dump that names none.
+    /// The schema to use if the dump does not specify one.
     pub default_schema: Option<String>,
     /// Empty selects all application schemas.
     pub schemas: Vec<String>,
@@ -82,7 +83,7 @@ fn unsupported(statement: &str) -> Note {
     Note::new("import-dump-unsupported").with("statement", printable(words).trim_end())
 }
 
-/// Keeps the file's text from controlling the operator's terminal.
+/// Replaces control characters, so that a dump cannot send escape sequences to the operator's terminal.
 fn printable(text: impl Iterator<Item = char>) -> String {
     text.map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

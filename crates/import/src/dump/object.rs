@@ -18,7 +18,7 @@ pub(super) fn kind(rest: &mut Cursor<'_, '_>) -> Option<ObjectKind> {
     KINDS.into_iter().find(|(words, _)| rest.eat(words)).map(|(_, kind)| kind)
 }
 
-/// The object that the statement creates, as `SHOW CREATE` would print it, and the schema that its name states.
+/// The object that the statement creates, as `SHOW CREATE` would print it, and its schema qualifier.
 pub(super) fn parse(sql: &str, settings: &Settings) -> Option<(Option<String>, Object)> {
     let sql_mode = settings.sql_mode.as_deref().unwrap_or_default();
     let sql = without_version_comments(sql, sql_mode, false);
@@ -33,7 +33,7 @@ pub(super) fn parse(sql: &str, settings: &Settings) -> Option<(Option<String>, O
     let head = sql[attributes..rest.0.first()?.start].trim_end();
     rest.eat("IF NOT EXISTS");
     let Name { schema, name } = rest.qualified_name()?;
-    // Without parameters, it would load a shared library.
+    // A function without a parameter list is a UDF, which would load a shared library.
     if kind == ObjectKind::Function && !rest.is_at("(") {
         return None;
     }
@@ -63,7 +63,8 @@ pub(super) fn insert_trigger_table(object: &Object) -> Option<String> {
     code[..on].iter().any(|token| token.is("INSERT")).then_some(table.name)
 }
 
-/// Whether the definition ends inside a compound statement. `BEGIN` can also name a column, so this is only an indication.
+/// Whether the definition ends inside a compound statement. `BEGIN` can also name a column, so this is only a
+/// heuristic.
 pub(super) fn has_open_block(object: &Object) -> bool {
     let code = lexer::code(&object.create);
     let count = |word: &str| code.windows(2).filter(|pair| pair[1].is(word) && !pair[0].is(".")).count();

@@ -1,4 +1,4 @@
-//! One pass over a dump.
+//! Reads a dump in a single pass.
 
 use std::io::Read;
 
@@ -22,7 +22,7 @@ use super::{DumpError, Selection, Summary, container, sequence, unsupported};
 use crate::lexer;
 
 const WINDOW: usize = 1 << 20;
-/// A batch is one transaction. The server needs far more memory to parse it than it has bytes.
+/// A batch is one transaction. Parsing it takes the server far more memory than its size.
 const BATCH_BYTES: usize = 2 << 20;
 const BATCH_ROWS: u64 = 20_000;
 const STATEMENT_LIMIT: usize = 16 << 20;
@@ -33,8 +33,8 @@ const SEARCH_LIMIT: usize = 64 << 10;
 /// The problems that a mistyped character or a missing `DELIMITER` can cause.
 const SYMPTOM_CODES: [&str; 3] = ["import-dump-unsupported", "import-dump-not-literal", "import-dump-cut-statement"];
 
-/// Reads the uncompressed text to its end, and passes all rows to `sink`. Memory use depends only on the definitions and
-/// on the largest row.
+/// Reads the uncompressed text to its end, and passes all rows to `sink`. Memory use depends only on the definitions
+/// and on the largest row.
 pub fn read(text: &mut dyn Read, selection: &Selection, sink: &mut dyn FnMut(Batch)) -> Result<Summary, DumpError> {
     read_with_window(text, selection, sink, WINDOW)
 }
@@ -53,7 +53,7 @@ pub fn read_with_window(
     let (mut text, mut settings) = (Utf16Reader::new(text, encoding), Settings::default());
     settings.syntax.charset_origin = CharsetOrigin::Utf16;
     let mut summary = read_input(Input::new(&mut text, window), settings, selection, sink)?;
-    // ASCII is the same in every code page, but only a person can tell whether other text has survived.
+    // ASCII is the same in every code page, but only a person can tell whether other text is intact.
     let note = text.sample.map(|sample| Note::new("import-dump-utf16-text").with("sample", sample));
     summary.findings.extend(note.map(|note| Finding { severity: Severity::Warning, note }));
     Ok(summary)
@@ -83,8 +83,8 @@ struct Insertion {
     batch: Batch,
     /// The table's `AUTO_INCREMENT` column.
     counter: Option<String>,
-    /// Whether every row of the batch would use up one ID on MySQL even if it were skipped, as it does here. That holds
-    /// for a statement with a single row and no ID.
+    /// Whether each row of the batch would consume one ID on MySQL even if it were skipped, as it does in this reader.
+    /// This is true for single-row statements without an ID.
     always_uses_ids: bool,
 }
 
@@ -145,7 +145,7 @@ impl Reader<'_> {
         cause
     }
 
-    /// Without `DELIMITER`, the rest of a stored program fails as statements of the script.
+    /// Without `DELIMITER`, the rest of a stored program is parsed as top-level statements, which fail.
     fn explain(&self, problem: Note) -> DumpError {
         let is_symptom = SYMPTOM_CODES.contains(&problem.code.as_str()) || problem.code == "import-dump-no-table";
         match self.open_block_line.filter(|_| is_symptom) {
@@ -203,7 +203,7 @@ impl Reader<'_> {
     fn read_rows(&mut self, insertion: &mut Insertion) -> Result<(), Note> {
         let mut is_first = true;
         loop {
-            // An error must name the row's own line.
+            // Skip white space first, so that an error reports the row's own line.
             let syntax = &self.state.settings.syntax;
             self.input.parse(STATEMENT_LIMIT, |bytes| Ok((values::skip_gap(bytes, 0, syntax)?, ())))?;
             self.line = self.input.line;
@@ -249,7 +249,7 @@ impl Reader<'_> {
         let batch = std::mem::take(&mut insertion.batch);
         let always_uses_ids = std::mem::replace(&mut insertion.always_uses_ids, true);
         if let Some(mut head) = insertion.head.clone().filter(|_| batch.rows > 0) {
-            // Skipping a row for another key than its ID could give later rows other IDs than on MySQL.
+            // Skipping a duplicate of a key without the ID column could give later rows different IDs than on MySQL.
             if let Some(OnDuplicate { replaces: false, keys }) = &mut head.on_duplicate
                 && let Some(counter) = insertion.counter.as_ref().filter(|_| !always_uses_ids)
             {

@@ -1,4 +1,4 @@
-//! The session variables that decide what a dump's statements mean. No `SET` is executed.
+//! Tracks the session variables that affect how a dump is interpreted. No `SET` is executed.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ pub(super) struct Settings {
 }
 
 impl Settings {
-    /// Follows the assignments of a `SET` statement. `None` if the effect of one cannot be known.
+    /// Applies the assignments of a `SET` statement. `None` if one has an unknown effect.
     pub fn apply(&mut self, assignments: Cursor<'_, '_>) -> Option<()> {
         assignments.list().into_iter().try_for_each(|assignment| self.assign(assignment))?;
         let modes: Vec<_> = self.sql_mode.iter().flat_map(|modes| modes.split(',')).collect();
@@ -40,17 +40,17 @@ impl Settings {
         Some(())
     }
 
-    /// `mysqldump --compact` writes times in UTC, and omits the statement that says so.
+    /// `mysqldump --compact` writes times in UTC, and omits the `SET TIME_ZONE` statement.
     pub fn is_compact_mysqldump(&self) -> bool {
         self.is_restored.is_none() && self.user_variables.contains_key("saved_cs_client")
     }
 
-    /// The zone in which TIMESTAMP literals are written; `None` for the server's.
+    /// The time zone in which TIMESTAMP literals are written; `None` for the server's.
     pub fn zone(&self) -> Option<String> {
         self.time_zone.clone().or_else(|| self.is_compact_mysqldump().then(|| "+00:00".to_owned()))
     }
 
-    /// The current character set, and the prefix of the Unicode ones whose characters it cannot all represent.
+    /// The current character set if it is lossy, and the name prefix of the wider Unicode character sets.
     pub fn lossy_charset(&self) -> Option<(&str, &'static str)> {
         let name = self.charset.as_deref()?;
         match Charset::named(name.as_bytes()) {
@@ -92,7 +92,7 @@ impl Settings {
                     self.is_restored = Some(true);
                 }
             }
-            // The history's rows would become current ones.
+            // History rows would be imported as current rows.
             "system_versioning_insert_history" if matches!(&value, Ok(Some(on)) if on != "0") => {
                 return None;
             }

@@ -21,7 +21,7 @@ pub(super) enum Item {
     InsertHead(Vec<u8>),
     /// The same head as that of the previous statement.
     RepeatedHead,
-    /// Text that is read in place of the item.
+    /// Replacement text that must be parsed instead of the original.
     Rewritten(Vec<u8>),
     /// Any other statement, without its delimiter.
     Statement(Vec<u8>),
@@ -55,14 +55,14 @@ pub(super) fn next_item(bytes: &[u8], syntax: &Syntax, last_head: Option<&[u8]>)
     if word.eq_ignore_ascii_case(b"DELIMITER") {
         let length = line_length(bytes)?;
         let delimiter = bytes[word.len()..length].split(u8::is_ascii_whitespace).find(|part| !part.is_empty());
-        // A file that is cut here fails as a truncated one.
+        // A file that ends here is later reported as truncated.
         return Ok((length, delimiter.map_or(Item::Blank, |delimiter| Item::Delimiter(delimiter.to_vec()))));
     }
     if word.eq_ignore_ascii_case(b"USE") {
-        // Like DELIMITER, it is a command of the client, which needs no delimiter.
+        // Like DELIMITER, USE is a client command, which needs no delimiter.
         let line = &bytes[..line_length(bytes)?];
         if line.trim_ascii_end() != word && memmem::find(line, &syntax.delimiter).is_none() {
-            // If only white space is left, the file was cut inside the name.
+            // If only white space is left, the file was truncated inside the name.
             skip(bytes, line.len(), |byte| byte.is_ascii_whitespace())?;
             return Ok((line.len(), Item::Statement(line.to_vec())));
         }
@@ -71,7 +71,7 @@ pub(super) fn next_item(bytes: &[u8], syntax: &Syntax, last_head: Option<&[u8]>)
         return Err(Note::new("import-dump-xml").into());
     }
     if first != b'/' && !KEYWORDS.split(' ').any(|keyword| word.eq_ignore_ascii_case(keyword.as_bytes())) {
-        // If only white space is left, the file was cut inside the word.
+        // If only white space is left, the file was truncated inside the word.
         skip(bytes, word.len().max(1), |byte| byte.is_ascii_whitespace())?;
         return Err(unsupported(&String::from_utf8_lossy(&bytes[..line_length(bytes)?])).into());
     }

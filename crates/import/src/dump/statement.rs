@@ -49,7 +49,7 @@ const INDEXES: [&str; 4] = ["CREATE INDEX", "CREATE UNIQUE INDEX", "CREATE FULLT
 /// Percona's mysqldump tests for MyRocks, and `mariadb-dump --system` saves the current role.
 const PROBED_VARIABLES: [&str; 2] = ["rocksdb_", "current_role"];
 
-/// Everything that the statements so far have established.
+/// The state built from the statements read so far.
 pub(super) struct State<'s> {
     pub settings: Settings,
     pub framing: Framing,
@@ -66,7 +66,7 @@ impl State<'_> {
         let code: Vec<_> = lexer::tokens(&sql).in_mode(&mode).filter(Token::is_code).collect();
         let mut rest = Cursor(&code);
         let refusal = || unsupported(code.first().map_or("", |first| &sql[first.start..]));
-        // Under another delimiter, a second statement would otherwise be ignored together with the first.
+        // With a custom delimiter, a second statement would otherwise be ignored together with the first.
         if !rest.is_at("CREATE") && code.iter().rev().skip(1).any(|token| token.is(";")) {
             return Err(refusal());
         }
@@ -90,7 +90,7 @@ impl State<'_> {
         } else if rest.eat_any(&["CREATE DATABASE", "CREATE SCHEMA"]) {
             self.create_schema(rest)
         } else if rest.eat_any(&["ALTER DATABASE", "ALTER SCHEMA"]) {
-            // mysqldump names the original schema here, even in a dump that otherwise names none.
+            // mysqldump writes the original schema name here, even if the dump has no other schema names.
             let schema = rest.name().and_then(|name| self.contents.schemas.get_mut(&name));
             Ok(schema.map_or(Some(()), |schema| set_schema_options(schema, rest)))
         } else if rest.is_at_any(&["CREATE TABLE", "CREATE OR REPLACE TABLE", "ALTER TABLE"]) {

@@ -17,7 +17,7 @@ pub(super) enum CharsetOrigin {
     Utf16,
 }
 
-/// The settings that decide how text is split.
+/// The settings that determine how text is split.
 #[derive(Clone, Debug)]
 pub(super) struct Syntax {
     pub charset: Charset,
@@ -41,7 +41,7 @@ impl Default for Syntax {
 }
 
 impl Syntax {
-    /// The cause of text that is invalid in the character set.
+    /// The error for text that is invalid in the current character set.
     pub fn encoding_error(&self) -> Note {
         match (self.charset, self.charset_origin) {
             (Charset::Utf8, CharsetOrigin::Assumed) => Note::new("import-dump-undeclared-charset"),

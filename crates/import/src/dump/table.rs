@@ -5,7 +5,7 @@ use wire::Note;
 use super::cursor::{Cursor, push_gap, push_token};
 use crate::lexer::{self, Kind, Token};
 
-/// The first words of the items of a definition that are not columns.
+/// The keywords that start a key or constraint, as opposed to a column.
 const CONSTRAINTS: [&str; 11] = [
     "PRIMARY",
     "UNIQUE",
@@ -60,8 +60,8 @@ pub(super) struct Definition {
     options: String,
 }
 
-/// The statement without comments, and with the contents of version comments as plain code. Fails if it could do more than
-/// define a table.
+/// The statement without comments, and with the contents of version comments as plain code. Fails if it could do more
+/// than define a table.
 pub(super) fn sanitize(sql: &str, has_ansi_quotes: bool) -> Result<String, Note> {
     let mut text = String::new();
     for token in lexer::tokens(sql) {
@@ -102,14 +102,14 @@ impl Definition {
     pub fn add_index(&mut self, sql: &str, kind: &str, name: &str, mut rest: Cursor<'_, '_>) -> Option<()> {
         let tokens = rest.0;
         rest.group()?;
-        // These options concern only the way in which the index is built.
+        // `ALGORITHM` and `LOCK` only affect how the index is built.
         let options = rest.0.iter().take_while(|token| !token.is("ALGORITHM") && !token.is("LOCK")).count();
         let last = &tokens[tokens.len() - rest.0.len() + options - 1];
         let text = format!("{kind} KEY {} {}", lexer::quote(name), &sql[tokens[0].start..last.end()]);
         (rest.list().len() <= 1).then(|| self.items.push((text.trim_start().to_owned(), None)))
     }
 
-    /// Applies what phpMyAdmin, mysqlpump and modelling tools add after `CREATE TABLE`. `None` for any other change.
+    /// Applies the `ALTER TABLE` clauses that phpMyAdmin, mysqlpump and modelling tools write. `None` for any other.
     pub fn alter(&mut self, sql: &str, rest: Cursor<'_, '_>) -> Option<()> {
         for text in item_texts(sql, rest, rest.0.first()?.start, sql.len()) {
             let code = lexer::code(text);
@@ -164,13 +164,13 @@ impl Definition {
         lexer::code(&self.options).iter().any(|token| token.is("VERSIONING"))
     }
 
-    /// Whether a character set or collation of the table or of a column has a name that starts like this.
+    /// Whether a character set or collation of the table or of a column starts with `prefix`.
     pub fn mentions_charset(&self, prefix: &str) -> bool {
         let texts = self.items.iter().map(|(text, _)| text).chain([&self.options]);
         texts.flat_map(|text| lexer::code(text)).any(|token| token.kind == Kind::Word && token.text.starts_with(prefix))
     }
 
-    /// In the layout of `SHOW CREATE TABLE`.
+    /// The statement in the format of `SHOW CREATE TABLE`.
     pub fn create(&self, name: &str) -> String {
         let items: Vec<&str> = self.items.iter().map(|(text, _)| text.as_str()).collect();
         let create = format!("CREATE TABLE {} (\n  {}\n) {}", lexer::quote(name), items.join(",\n  "), self.options);

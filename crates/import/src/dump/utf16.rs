@@ -35,7 +35,7 @@ pub(super) struct Utf16Reader<R> {
     source: BufReader<R>,
     decoder: Decoder,
     text: String,
-    /// The bytes of `text` that have been read.
+    /// The number of bytes of `text` that have been read.
     consumed: usize,
     has_ended: bool,
     /// Reported after the text before it, so that the error has the right line.

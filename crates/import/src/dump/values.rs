@@ -1,8 +1,8 @@
 //! Parses the rows of an `INSERT`, which may contain only literals and some functions, and writes them for a `utf8mb4`
 //! session.
 //!
-//! The output is valid UTF-8 in the default SQL mode, whatever the dump's character set and mode are. A string that cannot
-//! be copied as it is becomes a hexadecimal literal, so the server receives the same bytes.
+//! The output is valid UTF-8 in the default SQL mode, whatever the dump's character set and mode are. A string that
+//! cannot be copied as it is becomes a hexadecimal literal, so the server receives the same bytes.
 
 use wire::Note;
 
@@ -20,8 +20,8 @@ pub(super) struct Layout {
     pub columns: Vec<Column>,
     /// Whether the table's `AUTO_INCREMENT` column is not among them. Its value is then appended to each row.
     pub omits_id: bool,
-    /// Scripts rely on consecutive IDs in the order of the file. A server would not generate those, because batches load in
-    /// parallel and Galera counts in larger steps.
+    /// Scripts rely on consecutive IDs in the order of the file. A server would not generate those, because batches
+    /// load in parallel and Galera uses a larger increment.
     pub next_id: u64,
 }
 
@@ -34,7 +34,8 @@ pub(super) struct Row {
     pub is_last: bool,
 }
 
-/// Appends one row to `out`, and consumes the comma or delimiter after it. After a failure, `out` ends with a part of it.
+/// Appends one row to `out`, and consumes the comma or delimiter after it. After a failure, `out` may end with a
+/// partial row.
 pub(super) fn row(bytes: &[u8], syntax: &Syntax, layout: &Layout, out: &mut Vec<u8>) -> Result<(usize, Row), Stop> {
     let mut row = Row { values: 0, empty_enums: 0, next_id: layout.next_id, is_last: false };
     if byte_at(bytes, 0)? != b'(' {
@@ -167,7 +168,7 @@ fn unquoted(bytes: &[u8], out: &mut Vec<u8>) -> Result<usize, Stop> {
         word => is_number(word) || KEYWORDS.iter().any(|keyword| word.eq_ignore_ascii_case(keyword)),
     };
     if !is_valid {
-        // If only white space is left, the file was cut inside the value.
+        // If only white space is left, the file was truncated inside the value.
         skip_space(bytes, length)?;
         return Err(not_literal());
     }

@@ -31,7 +31,7 @@ const TABLE: [&str; 12] = [
 /// Privileges that apply to a schema but not to a table.
 const SCHEMA: [&str; 6] =
     ["CREATE TEMPORARY TABLES", "LOCK TABLES", "EXECUTE", "CREATE ROUTINE", "ALTER ROUTINE", "EVENT"];
-/// Privileges on the server that change nothing: for monitors, exporters and copies.
+/// Global privileges that modify no data, for monitoring, exporters and replicas.
 const SERVER: [&str; 7] = [
     "PROCESS",
     "RELOAD",
@@ -105,15 +105,15 @@ fn account(raw: &raw::Account, schemas: &[Schema], found: &mut Findings) -> Acco
     }
 }
 
-/// A name, an address, or a pattern or network of them, as the server compares it.
+/// Validates an account's host (a name, address, pattern or network), and returns the form that the server matches.
 fn host(at: &At<String>, found: &mut Findings) -> String {
-    let fine = (1..=MAX_HOST).contains(&at.value.len())
+    let is_valid = (1..=MAX_HOST).contains(&at.value.len())
         && at.value.bytes().all(|b| b.is_ascii_alphanumeric() || b".-_:%/".contains(&b));
     let host = match at.value.split_once('/') {
         Some((base, mask)) => network(base, mask),
         None => Some(at.value.clone()),
     };
-    host.filter(|_| fine).unwrap_or_else(|| {
+    host.filter(|_| is_valid).unwrap_or_else(|| {
         found.add(codes::BAD_ACCOUNT_HOST.at(at.span).arg("host", &at.value));
         at.value.clone()
     })
@@ -127,8 +127,8 @@ fn network(base: &str, mask: &str) -> Option<String> {
         Ok(length) => u32::MAX.checked_shl(32_u32.checked_sub(length)?)?,
         Err(_) => u32::from(mask.parse::<Ipv4Addr>().ok()?),
     };
-    let sound = mask != 0 && mask.leading_ones() + mask.trailing_zeros() == 32;
-    sound.then(|| format!("{}/{}", Ipv4Addr::from(base & mask), Ipv4Addr::from(mask)))
+    let is_valid = mask != 0 && mask.leading_ones() + mask.trailing_zeros() == 32;
+    is_valid.then(|| format!("{}/{}", Ipv4Addr::from(base & mask), Ipv4Addr::from(mask)))
 }
 
 fn grant(raw: &raw::Grant, schemas: &[Schema], found: &mut Findings) -> AccountGrant {
@@ -136,8 +136,9 @@ fn grant(raw: &raw::Grant, schemas: &[Schema], found: &mut Findings) -> AccountG
     if raw.privileges.value.is_empty() {
         found.add(codes::PRIVILEGES_MISSING.at(raw.privileges.span).arg("on", &raw.on.value));
     }
-    let system = schema_of(&raw.on.value).is_some_and(|s| RESERVED_SCHEMAS.contains(&s));
-    let privileges = raw.privileges.value.iter().map(|p| privilege(p, level, system, &raw.on.value, found)).collect();
+    let is_system_schema = schema_of(&raw.on.value).is_some_and(|s| RESERVED_SCHEMAS.contains(&s));
+    let privileges =
+        raw.privileges.value.iter().map(|p| privilege(p, level, is_system_schema, &raw.on.value, found)).collect();
     AccountGrant { privileges, on: raw.on.value.clone() }
 }
 
@@ -147,12 +148,12 @@ fn schema_of(on: &str) -> Option<&str> {
 
 /// The scope of a grant; `None` if it is malformed, which is reported.
 fn object(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<Level> {
-    let name = |text: &str| text != "*" && names::is_database_name(text, MAX_SCHEMA_CHARS);
+    let is_name = |text: &str| text != "*" && names::is_database_name(text, MAX_SCHEMA_CHARS);
     // A schema name may contain dots, so the last dot separates the table.
     let level = match on.value.rsplit_once('.') {
         Some(("*", "*")) => return Some(Level::Server),
-        Some((schema, "*")) if name(schema) => Level::Schema,
-        Some((schema, table)) if name(schema) && name(table) => Level::Table,
+        Some((schema, "*")) if is_name(schema) => Level::Schema,
+        Some((schema, table)) if is_name(schema) && is_name(table) => Level::Table,
         _ => {
             found.add(codes::BAD_GRANT_OBJECT.at(on.span).arg("on", &on.value));
             return None;
@@ -167,32 +168,32 @@ fn object(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<L
     Some(level)
 }
 
-/// The privilege in upper case, or a finding.
-fn privilege(at: &At<String>, level: Option<Level>, system: bool, on: &str, found: &mut Findings) -> String {
-    let word = at.value.trim().to_ascii_uppercase();
-    let everything = ALL.contains(&word.as_str());
-    let everywhere = level == Some(Level::Server);
-    let known = |list: &[&str]| list.contains(&word.as_str());
-    if known(&ADMINISTRATION) || (everything && everywhere) {
-        found.add(codes::PRIVILEGE_ADMINISTERS.at(at.span).arg("privilege", &word));
-    } else if !everything && !known(&TABLE) && !known(&SCHEMA) && !known(&SERVER) {
+/// Validates a privilege, and returns it in upper case.
+fn privilege(at: &At<String>, level: Option<Level>, is_system_schema: bool, on: &str, found: &mut Findings) -> String {
+    let name = at.value.trim().to_ascii_uppercase();
+    let is_all = ALL.contains(&name.as_str());
+    let is_global = level == Some(Level::Server);
+    let is_in = |list: &[&str]| list.contains(&name.as_str());
+    if is_in(&ADMINISTRATION) || (is_all && is_global) {
+        found.add(codes::PRIVILEGE_ADMINISTERS.at(at.span).arg("privilege", &name));
+    } else if !is_all && !is_in(&TABLE) && !is_in(&SCHEMA) && !is_in(&SERVER) {
         let all = [&ALL[..1], &TABLE, &SCHEMA, &SERVER].concat();
         report_unknown(codes::UNKNOWN_PRIVILEGE, "privilege", at, &all, found);
-    } else if system && word != "SELECT" {
-        let finding = codes::PRIVILEGE_ON_SYSTEM.at(at.span).arg("privilege", &word);
+    } else if is_system_schema && name != "SELECT" {
+        let finding = codes::PRIVILEGE_ON_SYSTEM.at(at.span).arg("privilege", &name);
         found.add(finding.arg("on", on));
     } else {
-        let fits = match level {
-            Some(Level::Server) => known(&SERVER) || known(&READING),
-            Some(Level::Schema) => !known(&SERVER),
-            Some(Level::Table) => everything || known(&TABLE),
+        let is_allowed = match level {
+            Some(Level::Server) => is_in(&SERVER) || is_in(&READING),
+            Some(Level::Schema) => !is_in(&SERVER),
+            Some(Level::Table) => is_all || is_in(&TABLE),
             None => true,
         };
-        if !fits {
-            found.add(codes::PRIVILEGE_LEVEL.at(at.span).arg("privilege", &word).arg("on", on));
+        if !is_allowed {
+            found.add(codes::PRIVILEGE_LEVEL.at(at.span).arg("privilege", &name).arg("on", on));
         }
     }
-    word
+    name
 }
 
 #[cfg(test)]
@@ -200,8 +201,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn networks_are_written_as_the_server_compares_them() {
-        let written = |host: &str| host.split_once('/').and_then(|(base, mask)| network(base, mask));
+    fn account_networks_are_converted_to_netmask_form() {
+        let convert = |host: &str| host.split_once('/').and_then(|(base, mask)| network(base, mask));
         for (host, expected) in [
             ("10.0.0.0/24", Some("10.0.0.0/255.255.255.0")),
             ("10.0.0.7/24", Some("10.0.0.0/255.255.255.0")),
@@ -215,7 +216,7 @@ mod tests {
             ("db.example.com/24", None),
             ("10.0.0.0/", None),
         ] {
-            assert_eq!(written(host).as_deref(), expected, "{host}");
+            assert_eq!(convert(host).as_deref(), expected, "{host}");
         }
     }
 }

@@ -7,13 +7,13 @@ use crate::{codes, raw};
 
 /// The cluster-wide figures for each kind of failure.
 pub(super) fn cluster_wide(raw: &raw::Availabilities, found: &mut Findings) -> Availabilities {
-    let mut of = |raw: &Option<raw::Availability>| raw.as_ref().and_then(|a| check(a, found));
+    let mut check_optional = |raw: &Option<raw::Availability>| raw.as_ref().and_then(|a| check(a, found));
     Availabilities {
-        host: of(&raw.host),
-        component: of(&raw.component),
-        domain: of(&raw.domain),
-        cut: of(&raw.cut),
-        outside: of(&raw.outside),
+        host: check_optional(&raw.host),
+        component: check_optional(&raw.component),
+        domain: check_optional(&raw.domain),
+        cut: check_optional(&raw.cut),
+        outside: check_optional(&raw.outside),
     }
 }
 

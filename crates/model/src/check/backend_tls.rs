@@ -11,18 +11,18 @@ const MAX_CA_BYTES: usize = 64 << 10;
 const BEGIN: &str = "-----BEGIN CERTIFICATE-----";
 const END: &str = "-----END CERTIFICATE-----";
 
-/// `hosts` are the route's.
+/// `hosts` are the route's host names.
 pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Findings) -> BackendTls {
     let raw = &at.value;
     let verify = raw.verify.as_ref().is_none_or(|at| at.value);
     // Neither SNI nor HAProxy's verification accepts an address.
-    let given = raw.server_name.as_ref().map(|at| {
+    let configured = raw.server_name.as_ref().map(|at| {
         let name = At { value: at.value.to_ascii_lowercase(), span: at.span };
         names::dns_name(&name, found);
         name.value
     });
     let is_name = |host: &&String| !host.starts_with('*') && host.parse::<std::net::IpAddr>().is_err();
-    let server_name = given.or_else(|| hosts.iter().find(is_name).cloned());
+    let server_name = configured.or_else(|| hosts.iter().find(is_name).cloned());
     if verify && server_name.is_none() {
         found.add(codes::MISSING_KEY.at(at.span.start()).arg("key", "serverName"));
     }
@@ -41,7 +41,7 @@ pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Find
     BackendTls { server_name, trust }
 }
 
-/// The certificates of a PEM text without the remarks between them. `None` if it has none, or any other PEM block.
+/// The certificates of a PEM text without the comments between them. `None` if it has none, or any other PEM block.
 pub(super) fn certificates(text: &str) -> Option<String> {
     let (mut pem, mut inside) = (String::new(), false);
     for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {

@@ -59,7 +59,7 @@ fn schedule(raw: Option<&At<String>>, found: &mut Findings) -> Option<Schedule> 
     schedule
 }
 
-/// Days and weeks.
+/// The number of daily and weekly backups to keep.
 fn retention(raw: Option<&raw::Keep>, found: &mut Findings) -> (u32, u32) {
     let mut number = |key, at: Option<&At<i64>>, max| found.number(key, at?, 0, max);
     let daily = number("daily", raw.and_then(|keep| keep.daily.as_ref()), 366);
@@ -91,19 +91,20 @@ fn directory(
     found: &mut Findings,
 ) -> Option<BackupDestination> {
     let path = Path::new(&raw.path.value);
-    let plain = path.components().skip(1).all(|c| matches!(c, Component::Normal(_))) && path.components().count() > 1;
-    let fine = path.is_absolute()
-        && plain
+    let is_normalized =
+        path.components().skip(1).all(|c| matches!(c, Component::Normal(_))) && path.components().count() > 1;
+    let is_valid = path.is_absolute()
+        && is_normalized
         && !raw.path.value.chars().any(char::is_control)
         && !FORBIDDEN_DIRECTORIES
             .into_iter()
             .chain(kubernetes_directories().filter(|_| role == Role::Control))
             .any(|d| path.starts_with(d));
     let syntax_problem = paths::syntax_problem(&raw.path.value, &raw.path);
-    let fine = fine && syntax_problem.is_none();
+    let is_valid = is_valid && syntax_problem.is_none();
     if let Some(syntax_problem) = syntax_problem {
         found.add(syntax_problem);
-    } else if !fine {
+    } else if !is_valid {
         found.add(codes::BACKUP_PATH.at(raw.path.span).arg("path", &raw.path.value));
     }
     if hosts.iter().any(|h| h.roles_unclear) {
@@ -122,7 +123,7 @@ fn directory(
         // If there is no member, the check of the database mode reports it.
         None => (*members.last()?).to_owned(),
     };
-    fine.then(|| BackupDestination::Directory { host: HostName(host), path: PathBuf::from(&raw.path.value) })
+    is_valid.then(|| BackupDestination::Directory { host: HostName(host), path: PathBuf::from(&raw.path.value) })
 }
 
 fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupDestination> {
@@ -137,8 +138,8 @@ fn s3(raw: &raw::BackupS3, found: &mut Findings) -> Option<BackupDestination> {
         found.add(codes::BACKUP_BUCKET.at(raw.bucket.span).arg("bucket", bucket));
     }
     let prefix = raw.prefix.as_ref().map(|p| p.value.trim_matches('/').to_owned()).unwrap_or_default();
-    let fine = |c: char| c.is_ascii_alphanumeric() || "-_./".contains(c);
-    if let Some(at) = raw.prefix.as_ref().filter(|_| !prefix.chars().all(fine)) {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_./".contains(c);
+    if let Some(at) = raw.prefix.as_ref().filter(|_| !prefix.chars().all(is_allowed)) {
         found.add(codes::BACKUP_PREFIX.at(at.span).arg("prefix", &at.value));
     }
     Some(BackupDestination::S3 {

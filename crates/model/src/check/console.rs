@@ -8,7 +8,7 @@ use crate::types::{CONTROL, DATABASE, DATABASE_READ, Endpoint, EndpointKind, Hos
 use crate::yaml::At;
 use crate::{Console, codes, raw};
 
-/// The server has no privileges.
+/// The console runs unprivileged, so it cannot bind lower ports.
 const LOWEST_PORT: i64 = 1024;
 
 pub(super) fn check(
@@ -43,10 +43,10 @@ fn candidates(endpoint: &Endpoint) -> Option<&[HostName]> {
 
 /// The candidates that would hold the virtual IP without serving the console.
 fn without_console<'e>(candidates: &'e [HostName], hosts: &[CheckedHost<'_>]) -> Vec<&'e str> {
-    let lacks = |name: &&str| {
+    let lacks_console = |name: &&str| {
         hosts.iter().any(|host| host.name() == *name && !host.has_any(&[Role::Control]) && !host.roles_unclear)
     };
-    candidates.iter().map(HostName::as_str).filter(lacks).collect()
+    candidates.iter().map(HostName::as_str).filter(lacks_console).collect()
 }
 
 /// Prefers the virtual IP that stays up in the most failures.
@@ -78,7 +78,7 @@ fn named<'e>(
         let nearest = found.nearest(&name.value, declared());
         found.add(codes::CONSOLE_ENDPOINT_UNKNOWN.at(name.span).arg("name", &name.value).arg("nearest", nearest));
     }
-    // An endpoint that is declared and missing here has a finding of its own.
+    // A declared endpoint that is missing here is invalid, which is reported separately.
     let endpoint = endpoints.iter().find(|endpoint| endpoint.name == name.value)?;
     let finding = match candidates(endpoint).map(|candidates| without_console(candidates, hosts)) {
         Some(others) if others.is_empty() => return Some(endpoint),

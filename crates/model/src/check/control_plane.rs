@@ -14,7 +14,7 @@ use crate::{codes, raw};
 
 const API_SERVER: &str = "apiServer";
 const CONTROLLER_MANAGER: &str = "controllerManager";
-/// A pod sees its `files` in the subdirectory with its program's name.
+/// A pod sees its `files` in the subdirectory named after its component.
 const FILES: &str = "/etc/kubernetes/files/";
 const SSH_PORT: u16 = 22;
 const DEFAULT_PREFIX: &str = "oidc:";
@@ -82,7 +82,7 @@ pub(super) fn check(raw: &raw::Platform, found: &mut Findings) -> ControlPlane {
     }
 }
 
-/// Why a flag cannot have this value.
+/// A message keyword for the reason why a flag cannot have this value.
 fn refusal(key: &str, flag: &str, value: &str) -> Option<&'static str> {
     let is_name = flag.starts_with(|c: char| c.is_ascii_lowercase())
         && flag.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
@@ -104,8 +104,8 @@ fn refusal(key: &str, flag: &str, value: &str) -> Option<&'static str> {
     }
 }
 
-/// The limiter with which Kubernetes suspends eviction reports a rate of 1, and is only replaced by one with another rate.
-/// Kubernetes compares 32-bit floats, and also accepts hexadecimal ones, which are refused here.
+/// To suspend eviction, Kubernetes installs a rate limiter that reports a rate of 1, and replaces it only if the
+/// configured rate differs. It compares 32-bit floats, and also accepts hexadecimal ones, which are refused here.
 fn is_safe_eviction_rate(value: &str) -> bool {
     value.parse::<f32>().is_ok_and(|rate| rate.to_bits() != 1.0_f32.to_bits())
 }
@@ -115,7 +115,7 @@ fn covers_host_ports(range: &str) -> bool {
     bounds.is_some_and(|(low, high)| [SSH_PORT, Kubernetes::PORT].iter().any(|port| (low..=high).contains(port)))
 }
 
-/// Whether a flag's value names a path in `FILES` that the component's pod does not have.
+/// Whether a flag's value refers to a path in `FILES_DIR` that the component's pod does not have.
 fn names_missing_file(key: &str, raw: &raw::KubeComponent, value: &str) -> bool {
     let directory = match key {
         API_SERVER => "kube-apiserver/",
@@ -148,8 +148,8 @@ fn settings(key: &str, raw: &raw::KubeComponent, found: &mut Findings) -> Compon
     let mut settings = ComponentSettings::default();
     for (flag, at) in &raw.args {
         let missing_file = names_missing_file(key, raw, &at.value).then_some("file");
-        if let Some(odd) = at.value.chars().find(|c| character::kind(*c).is_some()) {
-            invalid("args", at, &odd.to_string(), found);
+        if let Some(lookalike) = at.value.chars().find(|c| character::kind(*c).is_some()) {
+            invalid("args", at, &lookalike.to_string(), found);
         } else if let Some(why) = refusal(key, flag, &at.value).or(missing_file) {
             found.add(codes::KUBERNETES_FLAG.at(at.span).arg("key", key).arg("flag", flag).arg("why", why));
         }
@@ -203,27 +203,27 @@ fn audit(raw: &raw::Audit, found: &mut Findings) -> Audit {
 }
 
 fn oidc(raw: &raw::Oidc, found: &mut Findings) -> Oidc {
-    let is_word = |text: &str| !text.is_empty() && !text.contains(|c: char| c.is_whitespace() || c.is_control());
+    let is_token = |text: &str| !text.is_empty() && !text.contains(|c: char| c.is_whitespace() || c.is_control());
     let is_issuer = |text: &str| {
-        text.strip_prefix("https://").is_some_and(is_word)
+        text.strip_prefix("https://").is_some_and(is_token)
             && !text.contains(['@', '?', '#'])
             && !text.contains("/.well-known/openid-configuration")
     };
     // Older releases read `-` as "no prefix".
-    let is_prefix = |text: &str| text.is_empty() || (is_word(text) && text != "-" && !text.starts_with("system:"));
-    let mut read = |key: &str, at: Option<&At<String>>, default: &str, fits: &dyn Fn(&str) -> bool| {
+    let is_prefix = |text: &str| text.is_empty() || (is_token(text) && text != "-" && !text.starts_with("system:"));
+    let mut read = |key: &str, at: Option<&At<String>>, default: &str, is_valid: &dyn Fn(&str) -> bool| {
         let Some(at) = at else { return default.to_owned() };
-        if !fits(&at.value) {
+        if !is_valid(&at.value) {
             invalid(key, at, &redact_credentials(&at.value), found);
         }
         at.value.clone()
     };
     let oidc = Oidc {
         issuer: read("issuer", Some(&raw.issuer), "", &is_issuer),
-        client_id: read("clientId", Some(&raw.client_id), "", &is_word),
-        username_claim: read("usernameClaim", raw.username_claim.as_ref(), "sub", &is_word),
+        client_id: read("clientId", Some(&raw.client_id), "", &is_token),
+        username_claim: read("usernameClaim", raw.username_claim.as_ref(), "sub", &is_token),
         username_prefix: read("usernamePrefix", raw.username_prefix.as_ref(), DEFAULT_PREFIX, &is_prefix),
-        groups_claim: read("groupsClaim", raw.groups_claim.as_ref(), "groups", &is_word),
+        groups_claim: read("groupsClaim", raw.groups_claim.as_ref(), "groups", &is_token),
         groups_prefix: read("groupsPrefix", raw.groups_prefix.as_ref(), DEFAULT_PREFIX, &is_prefix),
         ca: raw.ca.as_ref().map(|at| at.value.clone()),
     };

@@ -51,28 +51,28 @@ pub(super) fn check(at: &At<raw::Database>, hosts: &[CheckedHost<'_>], found: &m
 
 fn mode(at: &At<raw::Database>, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<DatabaseMode> {
     let raw = &at.value;
-    let given: Vec<&str> = [
+    let modes: Vec<&str> = [
         ("single", raw.single.is_some()),
         ("galera", raw.galera.is_some()),
         ("external", raw.external.is_some()),
         ("replication", raw.replication.is_some()),
     ]
     .into_iter()
-    .filter_map(|(key, there)| there.then_some(key))
+    .filter_map(|(key, is_set)| is_set.then_some(key))
     .collect();
-    if given.len() > 1 {
-        found.add(codes::DATABASE_MODE_SEVERAL.at(at.span).arg("modes", given.join(", ")));
+    if modes.len() > 1 {
+        found.add(codes::DATABASE_MODE_SEVERAL.at(at.span).arg("modes", modes.join(", ")));
         return None;
     }
     if let Some(replication) = &raw.replication {
         // One replica is synchronous, and a third member is a standby. More members would only replicate
         // asynchronously.
-        let few_or_many = |count| !(2..=3).contains(&count);
+        let is_invalid_count = |count| !(2..=3).contains(&count);
         check_member_count(
             hosts,
             |all| all.len(),
             found,
-            |count| few_or_many(count).then(|| codes::REPLICATION_COUNT.at(replication.span)),
+            |count| is_invalid_count(count).then(|| codes::REPLICATION_COUNT.at(replication.span)),
         );
         refuse_duplicate_server_ids(hosts, found);
         Some(DatabaseMode::Replication(self::replication(&replication.value, found)))
@@ -116,7 +116,7 @@ fn mode(at: &At<raw::Database>, hosts: &[CheckedHost<'_>], found: &mut Findings)
 /// Checks the number of database hosts against the mode's requirement.
 fn check_member_count(
     hosts: &[CheckedHost<'_>],
-    counted: fn(&[&CheckedHost<'_>]) -> usize,
+    count_members: fn(&[&CheckedHost<'_>]) -> usize,
     found: &mut Findings,
     validate: impl Fn(usize) -> Option<Problem>,
 ) {
@@ -124,19 +124,19 @@ fn check_member_count(
         return;
     }
     let members: Vec<_> = hosts.iter().filter(|h| h.roles.contains(&Role::Database)).collect();
-    if let Some(mut finding) = validate(counted(&members)) {
+    if let Some(mut finding) = validate(count_members(&members)) {
         for member in &members {
             finding = finding.related(member.raw.roles.span, member.name());
         }
-        found.add(finding.arg("count", counted(&members)));
+        found.add(finding.arg("count", count_members(&members)));
     }
 }
 
 /// The arbitrator's host, which must exist and must not be a database host.
 fn arbitrator(at: &At<String>, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<HostName> {
     let Some(host) = hosts.iter().find(|h| h.name() == at.value) else {
-        let without = hosts.iter().filter(|h| !h.roles.contains(&Role::Database));
-        let names: Vec<&str> = without.map(CheckedHost::name).collect();
+        let non_database = hosts.iter().filter(|h| !h.roles.contains(&Role::Database));
+        let names: Vec<&str> = non_database.map(CheckedHost::name).collect();
         let finding = codes::ARBITRATOR_HOST.at(at.span).arg("name", &at.value);
         let nearest = suggest::nearest(&at.value, names.iter().copied()).unwrap_or("none");
         let expected = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
@@ -202,7 +202,7 @@ fn galera(raw: &raw::Galera, found: &mut Findings) -> Galera {
 
 fn external(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseMode {
     names::server(&raw.host, found);
-    // The external server has its own naming rules, so refuse only what cannot be a name at all.
+    // The external server has its own naming rules, so refuse only empty names and control characters.
     if raw.user.value.is_empty() || raw.user.value.chars().any(char::is_control) {
         found.add(codes::BAD_DATABASE_USER.at(raw.user.span).arg("name", &raw.user.value));
     }
@@ -263,11 +263,11 @@ fn schema(raw: &raw::Schema, found: &mut Findings) -> Schema {
 
 fn charset(at: &At<String>, found: &mut Findings) -> Option<Charset> {
     // `utf8mb3` is an alias of `utf8`.
-    let word = if at.value == "utf8mb3" { "utf8" } else { &at.value };
-    let charset = Charset::from_word(word);
+    let name = if at.value == "utf8mb3" { "utf8" } else { &at.value };
+    let charset = Charset::from_word(name);
     if charset.is_none() {
-        let words: Vec<&str> = Charset::ALL.into_iter().map(Charset::word).collect();
-        fields::report_unknown(codes::UNKNOWN_CHARSET, "charset", at, &words, found);
+        let expected: Vec<&str> = Charset::ALL.into_iter().map(Charset::word).collect();
+        fields::report_unknown(codes::UNKNOWN_CHARSET, "charset", at, &expected, found);
     }
     charset
 }

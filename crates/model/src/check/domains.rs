@@ -14,10 +14,10 @@ const MAX_KINDS: usize = 50;
 
 pub(super) fn check(host: &raw::Host, found: &mut Findings) {
     for (kind, name) in &host.failure_domain {
-        if let Some(lost) = [kind, &name.value].into_iter().find(|text| has_lost_characters(text)) {
-            found.add(codes::LOST_CHARACTERS.at(name.span).arg("name", lost));
-        } else if let Some(wrong) = [kind, &name.value].into_iter().find(|text| !is_domain(text)) {
-            found.add(codes::BAD_DOMAIN.at(name.span).arg("name", wrong));
+        if let Some(garbled) = [kind, &name.value].into_iter().find(|text| has_lost_characters(text)) {
+            found.add(codes::LOST_CHARACTERS.at(name.span).arg("name", garbled));
+        } else if let Some(invalid) = [kind, &name.value].into_iter().find(|text| !is_domain(text)) {
+            found.add(codes::BAD_DOMAIN.at(name.span).arg("name", invalid));
         }
     }
 }
@@ -30,7 +30,7 @@ fn is_domain(name: &str) -> bool {
 pub(super) fn normalize(hosts: &[&raw::Host]) -> (Vec<BTreeMap<String, String>>, Vec<Respelled>) {
     let kinds = kinds(hosts);
     let kind = |written: &String| kinds.get(written.as_str()).copied().unwrap_or_default();
-    // Where one host has both spellings, they are two kinds.
+    // If one host has both spellings, they are distinct kinds.
     let kind_on = |host: &raw::Host, written: &String| {
         let twice = host.failure_domain.keys().filter(|other| kind(other) == kind(written)).count() > 1;
         if twice { written.clone() } else { kind(written).to_owned() }
@@ -74,21 +74,21 @@ fn kinds<'a>(hosts: &[&'a raw::Host]) -> BTreeMap<&'a str, &'a str> {
         return kinds;
     }
     let first = |kind: &str| hosts.iter().position(|h| h.failure_domain.keys().any(|k| kinds[k.as_str()] == kind));
-    let mut usual: Vec<&str> = counts.keys().copied().collect();
-    usual.sort_by_key(|kind| (std::cmp::Reverse(counts[kind]), first(kind)));
-    let together = |a: &str, b: &str| {
+    let mut by_frequency: Vec<&str> = counts.keys().copied().collect();
+    by_frequency.sort_by_key(|kind| (std::cmp::Reverse(counts[kind]), first(kind)));
+    let share_a_host = |a: &str, b: &str| {
         let has = |host: &raw::Host, kind: &str| host.failure_domain.keys().any(|k| kinds[k.as_str()] == kind);
         hosts.iter().any(|host| has(host, a) && has(host, b))
     };
-    let mut meant: BTreeMap<&str, &str> = BTreeMap::new();
-    for (place, kind) in usual.iter().enumerate() {
-        let other = usual[..place]
+    let mut corrections: BTreeMap<&str, &str> = BTreeMap::new();
+    for (index, kind) in by_frequency.iter().enumerate() {
+        let other = by_frequency[..index]
             .iter()
-            .find(|other| !meant.contains_key(*other) && is_typo(kind, other) && !together(kind, other));
-        meant.extend(other.map(|other| (*kind, *other)));
+            .find(|other| !corrections.contains_key(*other) && is_typo(kind, other) && !share_a_host(kind, other));
+        corrections.extend(other.map(|other| (*kind, *other)));
     }
     for kind in kinds.values_mut() {
-        *kind = meant.get(kind).copied().unwrap_or(kind);
+        *kind = corrections.get(kind).copied().unwrap_or(kind);
     }
     kinds
 }

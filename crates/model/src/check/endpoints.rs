@@ -94,12 +94,12 @@ fn require_one_kind(raw: &raw::Endpoint, found: &mut Findings) {
         ("dns", raw.dns.is_some()),
         ("host", raw.host.is_some()),
     ];
-    let kinds: Vec<&str> = kinds.into_iter().filter_map(|(key, there)| there.then_some(key)).collect();
-    let about = |code: Code| code.at(raw.name.span).arg("endpoint", &raw.name.value);
+    let kinds: Vec<&str> = kinds.into_iter().filter_map(|(key, is_set)| is_set.then_some(key)).collect();
+    let problem = |code: Code| code.at(raw.name.span).arg("endpoint", &raw.name.value);
     match kinds.as_slice() {
-        [] => found.add(about(codes::ENDPOINT_KIND_NONE)),
+        [] => found.add(problem(codes::ENDPOINT_KIND_NONE)),
         [_] => {}
-        several => found.add(about(codes::ENDPOINT_KIND_SEVERAL).arg("kinds", several.join(", "))),
+        several => found.add(problem(codes::ENDPOINT_KIND_SEVERAL).arg("kinds", several.join(", "))),
     }
     if kinds.is_empty() || raw.vip.is_some() {
         return;
@@ -120,12 +120,12 @@ fn require_one_kind(raw: &raw::Endpoint, found: &mut Findings) {
 fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Option<BalancerKind> {
     let at = raw.through.as_ref()?;
     let Some(through) = BalancerKind::from_word(&at.value) else {
-        let words: Vec<&str> = BalancerKind::ALL.into_iter().map(BalancerKind::word).collect();
-        fields::report_unknown(codes::UNKNOWN_THROUGH, "through", at, &words, found);
+        let expected: Vec<&str> = BalancerKind::ALL.into_iter().map(BalancerKind::word).collect();
+        fields::report_unknown(codes::UNKNOWN_THROUGH, "through", at, &expected, found);
         return None;
     };
     let name = raw.name.value.as_str();
-    let fits = match through {
+    let is_supported = match through {
         BalancerKind::Lvs => raw.vip.is_some() && ![DATABASE, DATABASE_READ, CONTROL].contains(&name),
         BalancerKind::Maxscale => {
             let galera = spec.database.as_ref().is_some_and(|d| d.value.galera.is_some());
@@ -133,7 +133,7 @@ fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Optio
         }
         BalancerKind::Haproxy => raw.vip.is_some() && [DATABASE, DATABASE_READ].contains(&name),
     };
-    if !fits {
+    if !is_supported {
         let finding = codes::THROUGH_NOT_HERE.at(at.span).arg("through", through.word());
         found.add(finding.arg("endpoint", name));
     }
@@ -185,13 +185,13 @@ fn check_primary_candidates(raw: &raw::Endpoint, hosts: &[CheckedHost<'_>], foun
         check_direct_port(raw, found);
     }
     let Some(candidates) = raw.candidates.as_ref().filter(|c| !c.value.is_empty()) else { return };
-    let (named, missing): (Vec<_>, Vec<_>) = hosts
+    let (listed, missing): (Vec<_>, Vec<_>) = hosts
         .iter()
         .filter(|h| h.has_any(&[Role::Database]))
         .map(CheckedHost::name)
         .partition(|name| candidates.value.iter().any(|c| c.value == *name));
-    // Candidates without the role are a finding of their own.
-    if !missing.is_empty() && !named.is_empty() {
+    // Candidates without the role are reported separately.
+    if !missing.is_empty() && !listed.is_empty() {
         let finding = codes::REPLICATION_CANDIDATES.at(candidates.span).arg("endpoint", &raw.name.value);
         found.add(finding.arg("missing", missing.join(", ")));
     }
@@ -204,14 +204,14 @@ fn check_read_endpoint(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findin
     }
 }
 
-/// Whether HAProxy answers at the virtual IP in front of a replicated database.
+/// Whether HAProxy listens on the virtual IP in front of a replicated database.
 fn is_balanced(raw: &raw::Endpoint, through: Option<BalancerKind>, spec: &raw::Spec) -> bool {
     let name = raw.name.value.as_str();
     vips::is_replicated(spec) && (name == DATABASE_READ || (name == DATABASE && through == Some(BalancerKind::Haproxy)))
 }
 
-/// A replicated database server listens on all addresses of its host, because its virtual IP comes and goes. HAProxy on
-/// the same host therefore needs other ports.
+/// A replicated database server listens on all addresses of its host, because its virtual IP moves between hosts.
+/// HAProxy on the same host therefore needs other ports.
 fn check_server_port_conflicts(
     raw: &raw::Endpoint,
     candidates: &[HostName],
@@ -219,9 +219,9 @@ fn check_server_port_conflicts(
     ports: &[u16],
     found: &mut Findings,
 ) {
-    let holds =
+    let is_database_candidate =
         |h: &&CheckedHost<'_>| candidates.iter().any(|c| c.as_str() == h.name()) && h.has_any(&[Role::Database]);
-    let Some(host) = hosts.iter().find(holds) else { return };
+    let Some(host) = hosts.iter().find(is_database_candidate) else { return };
     let span = raw.ports.as_ref().map_or(raw.name.span, |p| p.span);
     for port in ports.iter().filter(|p| [DATABASE_PORT, REPLICATION_PORT].contains(p)) {
         let finding = codes::PORT_OF_SERVER.at(span).related(host.raw.roles.span, host.name());
@@ -263,8 +263,8 @@ fn ports(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Vec<u16
             ports.push(port);
         }
     }
-    let whole = !ports.is_empty() && ports.len() == list.value.len();
-    if whole && owners::is_bootstrap(raw, spec) && bootstrap_ports(&ports).is_none() {
+    let all_valid = !ports.is_empty() && ports.len() == list.value.len();
+    if all_valid && owners::is_bootstrap(raw, spec) && bootstrap_ports(&ports).is_none() {
         found.add(codes::BOOTSTRAP_PORTS.at(list.span));
     }
     ports

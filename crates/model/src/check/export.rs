@@ -1,4 +1,4 @@
-//! Validation of the shared storage's NFS export, a singleton service, and of its clients (requirement RA16-22).
+//! Validation of the shared storage's NFS export, a singleton service, and of its clients (RA16-22).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -73,17 +73,17 @@ pub(super) fn check(
 }
 
 fn servers(
-    written: Option<&At<Vec<At<String>>>>,
+    configured: Option<&At<Vec<At<String>>>>,
     storage: &Storage,
     hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> Vec<HostName> {
     let mounted: BTreeSet<&str> =
         storage.mounts().iter().flat_map(|mount| &mount.hosts).map(HostName::as_str).collect();
-    let Some(list) = written else {
-        let able = || hosts.iter().filter(|host| mounted.contains(host.name()));
-        let near: Vec<_> = able().filter(|host| host.roles.contains(&Role::Storage)).collect();
-        let chosen = if near.len() > 1 { near } else { able().take(SERVERS).collect() };
+    let Some(list) = configured else {
+        let mounting_hosts = || hosts.iter().filter(|host| mounted.contains(host.name()));
+        let storage_hosts: Vec<_> = mounting_hosts().filter(|host| host.roles.contains(&Role::Storage)).collect();
+        let chosen = if storage_hosts.len() > 1 { storage_hosts } else { mounting_hosts().take(SERVERS).collect() };
         return chosen.into_iter().map(|host| host.name().into()).collect();
     };
     if list.value.is_empty() {
@@ -102,7 +102,7 @@ fn clients(
     platform: Option<Platform>,
     found: &mut Findings,
 ) -> Vec<IpNet> {
-    let (mut roles, mut clients, mut clear) = (Vec::new(), BTreeSet::new(), true);
+    let (mut roles, mut clients, mut all_valid) = (Vec::new(), BTreeSet::new(), true);
     for at in at.value.clients.iter().flat_map(|at| &at.value) {
         let network = at.value.parse::<IpNet>().ok().or_else(|| at.value.parse::<IpAddr>().ok().map(IpNet::from));
         match (Role::from_word(&at.value), network.filter(|net| *net == net.trunc() && net.addr().is_ipv4())) {
@@ -110,10 +110,11 @@ fn clients(
             (None, Some(network)) if network.prefix_len() > 0 => clients.extend([network]),
             (None, _) => {
                 let nearest = found.nearest(&at.value, Role::ALL.map(Role::word));
-                let whole = network.map(|net| net.trunc()).filter(|net| net.addr().is_ipv4() && net.prefix_len() > 0);
-                let nearest = whole.map_or_else(|| nearest.to_string(), |net| net.to_string());
+                let truncated =
+                    network.map(|net| net.trunc()).filter(|net| net.addr().is_ipv4() && net.prefix_len() > 0);
+                let nearest = truncated.map_or_else(|| nearest.to_string(), |net| net.to_string());
                 found.add(codes::EXPORT_CLIENT.at(at.span).arg("value", &at.value).arg("nearest", nearest));
-                clear = false;
+                all_valid = false;
             }
         }
     }
@@ -124,10 +125,10 @@ fn clients(
     }
     for host in hosts.iter().filter(|host| host.has_any(&roles)) {
         // A host connects to a virtual IP on a service network from its address there.
-        let of_services = host.service_addresses.iter().map(|(address, _)| *address).filter(IpAddr::is_ipv4);
-        clients.extend(host.address.into_iter().chain(of_services).map(IpNet::from));
+        let service_ips = host.service_addresses.iter().map(|(address, _)| *address).filter(IpAddr::is_ipv4);
+        clients.extend(host.address.into_iter().chain(service_ips).map(IpNet::from));
     }
-    if clients.is_empty() && clear && !hosts.iter().any(|host| host.roles_unclear) {
+    if clients.is_empty() && all_valid && !hosts.iter().any(|host| host.roles_unclear) {
         found.add(
             codes::EXPORT_NO_CLIENTS.at(Span { len: 0, ..at.value.clients.as_ref().map_or(at.span, |at| at.span) }),
         );

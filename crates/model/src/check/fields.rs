@@ -24,9 +24,9 @@ pub(super) fn check_format(what: &str, text: &str, span: Span, is_valid: bool, f
     text.to_owned()
 }
 
-/// Whether a text is not empty and contains only ASCII letters, digits and the characters in `signs`.
-pub(super) fn is_alphanumeric_or(text: &str, signs: &str) -> bool {
-    !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || signs.contains(c))
+/// Whether a text is not empty and contains only ASCII letters, digits and the characters in `extra`.
+pub(super) fn is_alphanumeric_or(text: &str, extra: &str) -> bool {
+    !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || extra.contains(c))
 }
 
 pub(super) fn len_i64<T>(all: &[T]) -> i64 {
@@ -38,15 +38,15 @@ pub(super) fn parse_keyword<T: Copy + Default>(
     key: &str,
     at: Option<&At<String>>,
     all: &[T],
-    word: fn(T) -> &'static str,
+    to_keyword: fn(T) -> &'static str,
     found: &mut Findings,
 ) -> T {
     let Some(at) = at else { return T::default() };
-    all.iter().copied().find(|c| word(*c) == at.value).unwrap_or_else(|| {
-        let words: Vec<_> = all.iter().map(|c| word(*c)).collect();
+    all.iter().copied().find(|c| to_keyword(*c) == at.value).unwrap_or_else(|| {
+        let keywords: Vec<_> = all.iter().map(|c| to_keyword(*c)).collect();
         let finding = codes::UNKNOWN_CHOICE.at(at.span).arg("key", key).arg("value", &at.value);
-        let nearest = suggest::nearest(&at.value, words.iter().copied()).unwrap_or("none");
-        found.add(finding.arg("nearest", nearest).arg("expected", words.join(", ")));
+        let nearest = suggest::nearest(&at.value, keywords.iter().copied()).unwrap_or("none");
+        found.add(finding.arg("nearest", nearest).arg("expected", keywords.join(", ")));
         T::default()
     })
 }

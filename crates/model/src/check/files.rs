@@ -19,10 +19,10 @@ pub(super) fn split_entries(run: &mut raw::Run, found: &Findings) {
     for (path, FileEntry { value: At { value, span }, defined }) in std::mem::take(&mut run.file_entries) {
         let written = found.written(defined);
         // The parser also turns `12e4567` and `.Inf` into the text `.inf`.
-        let is_respelled =
+        let is_normalized_float =
             |text: &str| [".inf", "-.inf", ".nan"].contains(&text) && is_alphanumeric_or(written, "+-._");
         match value {
-            FileValue::Text(value) if !is_respelled(&value) => drop(run.files.insert(path, At { value, span })),
+            FileValue::Text(value) if !is_normalized_float(&value) => drop(run.files.insert(path, At { value, span })),
             FileValue::Text(_) | FileValue::Typed => {
                 run.files.insert(path, At { value: written.to_owned(), span });
             }
@@ -41,8 +41,8 @@ pub(super) fn sources(run: &raw::Run, found: &mut Findings) -> BTreeMap<String, 
     for (target, At { value: raw, span }) in &run.sources {
         let contains = |path: &str| Path::new(path).starts_with(target);
         // An uploaded directory could contain files for a reserved path below it.
-        let free = run.image.is_some() || !RESERVED.into_iter().any(contains);
-        check_format("file", target, *span, is_allowed(run, target) && free, found);
+        let avoids_reserved = run.image.is_some() || !RESERVED.into_iter().any(contains);
+        check_format("file", target, *span, is_allowed(run, target) && avoids_reserved, found);
         // A runtime cannot create a mount point inside a read-only mount.
         let others = run.files.keys().chain(run.sources.keys()).filter(|path| run.image.is_some() && *path != target);
         for path in others.filter(|path| contains(path)) {

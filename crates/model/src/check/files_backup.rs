@@ -10,7 +10,6 @@ use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// The cluster's other backups.
 pub(super) struct Others<'a> {
     pub of_database: Option<&'a mut Backup>,
     pub of_kubernetes: Option<&'a Snapshots>,
@@ -34,10 +33,10 @@ pub(super) fn check(
         found.add(codes::FILES_BACKUP_PLACE.at(Span { len: 0, ..at.span }).arg("other", why));
         None
     };
-    let alone = match (&at.value, others.of_database, others.of_kubernetes) {
+    let separate = match (&at.value, others.of_database, others.of_kubernetes) {
         (raw::FilesBackup::Beside(false), ..) => None,
-        (raw::FilesBackup::Beside(true), Some(of_database), _) => {
-            of_database.files = backup_hosts(&of_database.to, Role::Database, found);
+        (raw::FilesBackup::Beside(true), Some(database), _) => {
+            database.files = backup_hosts(&database.to, Role::Database, found);
             None
         }
         (raw::FilesBackup::Beside(true), None, Some(snapshots)) => Some(backup::files_with_snapshots(snapshots)),
@@ -47,12 +46,12 @@ pub(super) fn check(
         (raw::FilesBackup::Alone(raw), None, None) => backup::files(raw, hosts, found),
     }?;
     // Inside the shared storage, each backup would contain all earlier ones, or be lost with a replica of the data.
-    if let BackupDestination::Directory { host, path } = &alone.to
+    if let BackupDestination::Directory { host, path } = &separate.to
         && storage.mount_on(host).into_iter().chain(storage.directory()).any(|files| path.starts_with(files))
     {
         found.add(codes::BACKUP_PATH.at(Span { len: 0, ..at.span }).arg("path", path.display()));
     }
-    Some(FilesBackup { hosts: backup_hosts(&alone.to, Role::Control, found), ..alone })
+    Some(FilesBackup { hosts: backup_hosts(&separate.to, Role::Control, found), ..separate })
 }
 
 /// The hosts that reach the destination and mount the storage.
@@ -62,18 +61,18 @@ fn backup_hosts(
     span: Span,
     found: &mut Findings,
 ) -> Vec<HostName> {
-    let reaches = |host: &&CheckedHost<'_>| match to {
+    let has_access = |host: &&CheckedHost<'_>| match to {
         BackupDestination::Directory { host: only, .. } => only.as_str() == host.name(),
         BackupDestination::S3 { .. } => host.roles.contains(&role),
     };
-    let mut reach: Vec<_> = hosts.iter().filter(reaches).collect();
+    let mut with_access: Vec<_> = hosts.iter().filter(has_access).collect();
     // Prefer control hosts: only they have the key that is needed to verify a backup.
-    reach.sort_by_key(|host| !host.roles.contains(&Role::Control));
-    let reach: Vec<_> = reach.into_iter().map(CheckedHost::name).collect();
+    with_access.sort_by_key(|host| !host.roles.contains(&Role::Control));
+    let with_access: Vec<_> = with_access.into_iter().map(CheckedHost::name).collect();
     let backup_hosts: Vec<_> =
-        reach.iter().map(|name| HostName::from(*name)).filter(|host| storage.mount_on(host).is_some()).collect();
+        with_access.iter().map(|name| HostName::from(*name)).filter(|host| storage.mount_on(host).is_some()).collect();
     if backup_hosts.is_empty() {
-        found.add(codes::BACKUP_UNMOUNTED.at(span).arg("hosts", reach.join(", ")));
+        found.add(codes::BACKUP_UNMOUNTED.at(span).arg("hosts", with_access.join(", ")));
     }
     backup_hosts
 }

@@ -1,4 +1,4 @@
-//! TLS and directors of an endpoint, and whether gateways can serve it at all.
+//! Validation of an endpoint's TLS and LVS settings, and of whether gateways can serve it.
 
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -37,11 +37,11 @@ pub(super) fn require_gateways(
     false
 }
 
-pub(super) fn tls(at: &At<raw::Tls>, of_endpoint: &[u16], found: &mut Findings) -> Tls {
+pub(super) fn tls(at: &At<raw::Tls>, endpoint_ports: &[u16], found: &mut Findings) -> Tls {
     let raw = &at.value;
     let ports: Vec<u16> = raw.ports.iter().flat_map(|at| &at.value).filter_map(|at| found.port(at)).collect();
     let ports = if ports.is_empty() { vec![HTTPS] } else { ports };
-    if let Some(port) = ports.iter().find(|port| !of_endpoint.contains(port)) {
+    if let Some(port) = ports.iter().find(|port| !endpoint_ports.contains(port)) {
         found.add(codes::TLS_PORT.at(Span { len: 0, ..at.span }).arg("port", port));
     }
     let files = tls_files(raw.certificate_file.as_ref(), raw.key_file.as_ref(), found);
@@ -90,15 +90,15 @@ pub(super) fn lvs(
         found.add(codes::ONE_OF.at(at.span).arg("key", "lvs").arg("keys", "quorum, weights"));
     }
     let quorum = raw.quorum.as_ref().and_then(|at| found.number("quorum", at, 1, len_i64(&gateways).max(1)));
-    let sorry = raw.sorry_server.as_ref().and_then(|at| {
-        let wrong = |_: &_| found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
-        at.value.parse::<IpAddr>().inspect_err(wrong).ok()
+    let sorry_server = raw.sorry_server.as_ref().and_then(|at| {
+        let report_invalid = |_: &_| found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
+        at.value.parse::<IpAddr>().inspect_err(report_invalid).ok()
     });
     let persistence = raw.persistence_seconds.as_ref();
     Some(Lvs {
         scheduler: fields::parse_keyword("scheduler", raw.scheduler.as_ref(), &Scheduler::ALL, Scheduler::word, found),
         persistence_s: persistence.and_then(|at| found.number("persistenceSeconds", at, 0, 2_678_400)).unwrap_or(0),
         weights,
-        sorry: sorry.map(|address| (address, quorum.unwrap_or(1))),
+        sorry: sorry_server.map(|address| (address, quorum.unwrap_or(1))),
     })
 }

@@ -1,4 +1,4 @@
-//! Hosts: names, addresses, roles, failure domains and how to reach them.
+//! Hosts: names, addresses, roles, failure domains and SSH settings.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -66,7 +66,7 @@ impl CheckedHost<'_> {
     }
 }
 
-/// The hosts, and the failure domains that were written in several ways.
+/// The hosts, and the failure domains whose spelling was normalised.
 pub(super) fn finish(hosts: Vec<CheckedHost<'_>>) -> (Vec<Host>, Vec<Respelled>) {
     let raw: Vec<&raw::Host> = hosts.iter().map(|host| host.raw).collect();
     let (domains, respelled) = domains::normalize(&raw);
@@ -126,7 +126,7 @@ fn host<'a>(
     if let Some(former) = &raw.replaces {
         names::label("host", former, found);
     }
-    let own = raw.ssh.as_ref().map(|s| ssh::Layer::read(s, found)).unwrap_or_default();
+    let overrides = raw.ssh.as_ref().map(|s| ssh::Layer::read(s, found)).unwrap_or_default();
     CheckedHost {
         raw,
         address,
@@ -136,27 +136,27 @@ fn host<'a>(
         roles_unclear,
         labels: node_labels::labels(raw, found),
         taints: node_labels::taints(raw, found),
-        ssh: own.over(common).finish(),
+        ssh: overrides.over(common).finish(),
         availability: raw.availability.as_ref().and_then(|a| availability::check(a, found)),
     }
 }
 
 fn roles(raw: &raw::Host, found: &mut Findings) -> (BTreeSet<Role>, bool) {
     let mut roles = BTreeSet::new();
-    let mut unclear = raw.roles.value.is_empty();
-    if unclear {
+    let mut is_invalid = raw.roles.value.is_empty();
+    if is_invalid {
         found.add(codes::NO_ROLES.at(raw.roles.span).arg("host", &raw.name.value));
     }
     for at in &raw.roles.value {
         let Some(role) = role(at, found) else {
-            unclear = true;
+            is_invalid = true;
             continue;
         };
         if !roles.insert(role) {
             found.add(codes::DUPLICATE_ROLE.at(at.span).arg("role", role.word()).arg("host", &raw.name.value));
         }
     }
-    (roles, unclear)
+    (roles, is_invalid)
 }
 
 fn refuse_duplicate_addresses(hosts: &[CheckedHost<'_>], found: &mut Findings) {
@@ -188,7 +188,7 @@ fn refuse_duplicate_addresses(hosts: &[CheckedHost<'_>], found: &mut Findings) {
     }
 }
 
-/// The service addresses of one host that could be read, each with its position.
+/// The service addresses of one host that could be parsed, each with its position.
 fn service_addresses(raw: &raw::Host, networks: &[CheckedNetwork<'_>], found: &mut Findings) -> Vec<(IpAddr, Span)> {
     let mut addresses: Vec<(IpAddr, Span)> = Vec::new();
     for at in &raw.service_addresses {
@@ -206,7 +206,7 @@ fn service_addresses(raw: &raw::Host, networks: &[CheckedNetwork<'_>], found: &m
     addresses
 }
 
-/// The host of that name, or a finding.
+/// Finds a host by name, and reports an unknown name.
 pub(super) fn lookup<'h, 'a>(
     at: &At<String>,
     hosts: &'h [CheckedHost<'a>],

@@ -1,4 +1,4 @@
-//! The HTTP proxy for an S3 store or for hooks.
+//! The HTTP proxy for an S3 store or for webhooks.
 
 use super::Findings;
 use super::urls::{is_proxy, redact_credentials, warn_if_loopback};

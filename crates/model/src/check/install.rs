@@ -20,7 +20,7 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
         found.add(codes::INSTALL_PLATFORM.at(at.span).arg("why", "version"));
     }
     let helm = |text: &str| Version::parse(text).filter(|it| it.0 == Install::HELM.0 && *it >= Install::HELM);
-    let place = |text: &str| is_https_url_or_path(text).then(|| text.trim_end_matches('/').to_owned());
+    let location = |text: &str| is_https_url_or_path(text).then(|| text.trim_end_matches('/').to_owned());
     let digest = |text: &str| {
         let hex = text.strip_prefix("sha256:").unwrap_or(text);
         (hex.len() == 64 && hex.bytes().all(|byte| byte.is_ascii_hexdigit())).then(|| hex.to_ascii_lowercase())
@@ -32,21 +32,21 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
     }
     // Helm and Kubernetes read YAML 1.1, in which `0644` is an octal number.
     let file: Value = yaml::read_foreign(source).unwrap_or_default();
-    let foreign = |key: &str, written: &BTreeMap<String, At<Value>>| {
+    let yaml_1_1_map = |key: &str, written: &BTreeMap<String, At<Value>>| {
         let map = file.pointer(&format!("/spec/platform/install/{key}")).and_then(Value::as_object);
         map.cloned().unwrap_or_else(|| without_positions(written))
     };
     let patches = raw.patches.iter().flatten().enumerate().map(|(index, patch)| ObjectPatch {
         kind: patch.kind.value.trim().to_owned(),
         name: patch.name.as_ref().map(|at| at.value.trim().to_owned()),
-        merge: foreign(&format!("patches/{index}/merge"), &patch.merge),
+        merge: yaml_1_1_map(&format!("patches/{index}/merge"), &patch.merge),
     });
     Install {
         helm: parse("helm", raw.helm.as_ref(), helm, found).unwrap_or(Install::HELM),
-        helm_from: parse("helmFrom", raw.helm_from.as_ref(), place, found),
+        helm_from: parse("helmFrom", raw.helm_from.as_ref(), location, found),
         chart: raw.chart.as_ref().and_then(|at| chart(at, found)),
         sha256: parse("sha256", raw.sha256.as_ref(), digest, found),
-        values: raw.values.as_ref().map(|written| foreign("values", written)).unwrap_or_default(),
+        values: raw.values.as_ref().map(|written| yaml_1_1_map("values", written)).unwrap_or_default(),
         values_files: raw.values_files.iter().flatten().filter_map(|at| local("valuesFiles", at, found)).collect(),
         patches: patches.collect(),
         timeout_s: timeout_s.unwrap_or(Install::TIMEOUT_S),
@@ -54,7 +54,7 @@ pub(super) fn check(at: &At<raw::Install>, platform: Platform, found: &mut Findi
     }
 }
 
-/// Lets the nodes of a Rainbond that `apply` installs pull from its built-in registry, over HTTP at the platform's endpoint.
+/// If `apply` installs Rainbond, lets the nodes pull from its built-in registry over HTTP at the platform's endpoint.
 pub(super) fn add_rainbond_registry(
     platform: Platform,
     services: &[Service],

@@ -68,7 +68,7 @@ fn as_text(value: &Value) -> Option<Value> {
     }
 }
 
-/// The value as the kubelet needs it, or `None` if it has another type.
+/// Converts a value to the field's type. `None` if the types are incompatible.
 fn convert(kind: &str, value: &Value) -> Option<Value> {
     match (kind, value) {
         ("text", _) => as_text(value),

@@ -72,14 +72,14 @@ pub(super) fn check(
         ("audit", raw.audit.as_ref().map(|at| at.span)),
         ("oidc", raw.oidc.as_ref().map(|at| at.span)),
     ];
-    let written: Vec<_> = texts.chain(others.into_iter().filter_map(|(key, span)| Some((key, span?)))).collect();
-    let takes_one = platform.has_chart();
+    let present_keys: Vec<_> = texts.chain(others.into_iter().filter_map(|(key, span)| Some((key, span?)))).collect();
+    let accepts_kubernetes = platform.has_chart();
     let version = match (platform.kind, &raw.kubernetes) {
         (PlatformKind::Kubernetes, None) => &raw.version,
-        (_, Some(_)) if takes_one => &raw.kubernetes,
+        (_, Some(_)) if accepts_kubernetes => &raw.kubernetes,
         // The invalid version is reported separately.
         (_, Some(_)) if raw.version.is_some() && platform.version.is_none() => return None,
-        (_, None) if platform.is_rancher_2() || (platform.is_rainbond_6() && !written.is_empty()) => {
+        (_, None) if platform.is_rancher_2() || (platform.is_rainbond_6() && !present_keys.is_empty()) => {
             // With Kubernetes, the `control` endpoint has a default port.
             found.problems.retain(|problem| {
                 problem.code != codes::PORTS_MISSING.id
@@ -93,9 +93,9 @@ pub(super) fn check(
             return None;
         }
         (kind, None) => {
-            for (key, span) in written {
+            for (key, span) in present_keys {
                 let finding = codes::KUBERNETES_KEY.at(span).arg("key", key).arg("kind", kind.word());
-                found.add(finding.arg("takes", if takes_one { "yes" } else { "no" }));
+                found.add(finding.arg("takes", if accepts_kubernetes { "yes" } else { "no" }));
             }
             return None;
         }
@@ -107,22 +107,23 @@ pub(super) fn check(
     let backup = raw.backup.as_ref().and_then(|at| backup::snapshots(&at.value, context.hosts, found));
     let install = raw.install.as_ref().map(|at| super::install::check(at, platform, found));
     let kubernetes = Kubernetes { backup, install, ..keys(raw, release.unwrap_or_default(), found)? };
-    let lacks = unmet_requirement(&kubernetes, platform, context);
-    if let Some(why) = lacks.filter(|_| !written.is_empty() && found.problems.is_empty()) {
-        let about = match why {
+    let unmet = unmet_requirement(&kubernetes, platform, context);
+    if let Some(why) = unmet.filter(|_| !present_keys.is_empty() && found.problems.is_empty()) {
+        let cause_span = match why {
             "version" => version.as_ref(),
             "overlap" | "crowded" => raw.pod_network.as_ref().or(raw.service_network.as_ref()),
             "members" | "rights" => raw.etcd.as_ref(),
             "mount" => raw.storage_class.as_ref(),
             _ => None,
         };
-        let about = about.map(|at| at.span).or(raw.etcd_proxy.as_ref().filter(|_| why == "secret").map(|at| at.span));
-        found.add(codes::KUBERNETES_LACKS.at(about.unwrap_or(raw.kind.span)).arg("why", why));
+        let cause_span =
+            cause_span.map(|at| at.span).or(raw.etcd_proxy.as_ref().filter(|_| why == "secret").map(|at| at.span));
+        found.add(codes::KUBERNETES_LACKS.at(cause_span.unwrap_or(raw.kind.span)).arg("why", why));
     }
-    Some(lacks.map_or(Ok(kubernetes), Err))
+    Some(unmet.map_or(Ok(kubernetes), Err))
 }
 
-/// Its minor and patch version.
+/// The minor and patch number of a 1.x version.
 fn release(version: &str) -> Option<(u32, u32)> {
     let (minor, patch) = version.trim_start_matches('v').strip_prefix("1.")?.split_once('.')?;
     minor.parse().ok().zip(patch.parse().ok())
@@ -131,13 +132,13 @@ fn release(version: &str) -> Option<(u32, u32)> {
 fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -> Option<Kubernetes> {
     let drain_s = raw.drain_seconds.as_ref().and_then(|at| found.number("drainSeconds", at, 1, 900));
     let failover_s = raw.failover_seconds.as_ref().and_then(|at| found.number("failoverSeconds", at, 60, 900));
-    let mut read = |key: &str, at: Option<&At<String>>, fits: &dyn Fn(&str) -> bool| {
+    let mut read = |key: &str, at: Option<&At<String>>, is_valid: &dyn Fn(&str) -> bool| {
         let at = at?;
         let value = at.value.trim().trim_end_matches('/');
-        if !fits(value) {
+        if !is_valid(value) {
             found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", key).arg("value", redact_credentials(&at.value)));
         }
-        fits(value).then(|| value.to_owned())
+        is_valid(value).then(|| value.to_owned())
     };
     let range = |sizes: std::ops::RangeInclusive<u8>| {
         move |text: &str| {
@@ -161,8 +162,8 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
     let etcd_proxy = read("etcdProxy", raw.etcd_proxy.as_ref(), &|text| text == "grpc" || flag(text).is_some());
     let mirror = |(registry, at): (&String, &At<String>)| {
         let registry = registry.to_ascii_lowercase();
-        let fits = |text: &str| is_repository(&registry) && !registry.contains('/') && is_mirror(text);
-        let address = read("registryMirrors", Some(at), &fits)?;
+        let is_valid = |text: &str| is_repository(&registry) && !registry.contains('/') && is_mirror(text);
+        let address = read("registryMirrors", Some(at), &is_valid)?;
         Some((registry, address))
     };
     let mirrors = raw.registry_mirrors.iter().flat_map(|at| &at.value).filter_map(mirror).collect();
@@ -190,7 +191,7 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         plugin: match plugin.as_deref() {
             None | Some("bridge") => NetworkPlugin::Bridge,
             Some("none") => NetworkPlugin::None,
-            Some(place) => NetworkPlugin::Manifest(place.to_owned()),
+            Some(location) => NetworkPlugin::Manifest(location.to_owned()),
         },
         pods: pods.as_deref().unwrap_or(PODS).parse().ok()?,
         services: services.as_deref().unwrap_or(SERVICES).parse().ok()?,
@@ -210,7 +211,7 @@ fn is_usable(net: Ipv4Net) -> bool {
     !matches!(net.network().octets(), [0 | 127 | 224.., ..] | [169, 254, ..])
 }
 
-/// Without a password, like the proxy.
+/// Like a proxy URL, a mirror URL must not contain a password.
 fn is_mirror(text: &str) -> bool {
     text.strip_prefix("https://").or(text.strip_prefix("http://")).is_some_and(is_repository)
 }
@@ -229,13 +230,13 @@ fn is_reserved_port(port: u16) -> bool {
 fn has_uniform_mount(context: Context<'_, '_>, roles: &[Role]) -> bool {
     let nodes = context.hosts.iter().filter(|host| host.has_any(roles));
     let paths: BTreeSet<_> = nodes.map(|host| context.storage?.mount_on(&host.name().into())).collect();
-    let seen = |path: &str| !["/home", "/root"].iter().any(|home| std::path::Path::new(path).starts_with(home));
-    paths.len() == 1 && paths.into_iter().all(|path| path.is_some_and(seen))
+    let is_visible = |path: &str| !["/home", "/root"].iter().any(|home| std::path::Path::new(path).starts_with(home));
+    paths.len() == 1 && paths.into_iter().all(|path| path.is_some_and(is_visible))
 }
 
 fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Context<'_, '_>) -> Option<&'static str> {
     let roles = Kubernetes::node_roles(Some(platform));
-    let direct =
+    let is_direct_api =
         |e: &Endpoint| e.name == CONTROL && !e.proxied && matches!(e.ports[..], [port] if !is_reserved_port(port));
     let nodes = context.hosts.iter().filter(|host| host.has_any(&roles));
     let nodes: Vec<_> = nodes.filter_map(|host| host.address).collect();
@@ -244,12 +245,18 @@ fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Conte
     let overlap = |a: IpNet, b: IpNet| a.contains(&b) || b.contains(&a);
     let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
     let subnets: BTreeSet<_> = nodes.iter().map(|node| kubernetes.pod_subnet(*node)).collect();
-    let has = |role, other: &[Role]| context.hosts.iter().any(|host| host.has_any(&[role]) && !host.has_any(other));
+    let has_role_without =
+        |role, other: &[Role]| context.hosts.iter().any(|host| host.has_any(&[role]) && !host.has_any(other));
     let reasons = [
         ("version", !Kubernetes::MINORS.contains(&kubernetes.minor)),
-        ("endpoint", !context.endpoints.iter().any(direct)),
+        ("endpoint", !context.endpoints.iter().any(is_direct_api)),
         ("even", context.hosts.iter().filter(|host| host.has_any(&[Role::Control])).count().is_multiple_of(2)),
-        ("members", kubernetes.shares_etcd && has(Role::Etcd, &[]) && has(Role::Control, &[Role::Etcd])),
+        (
+            "members",
+            kubernetes.shares_etcd
+                && has_role_without(Role::Etcd, &[])
+                && has_role_without(Role::Control, &[Role::Etcd]),
+        ),
         ("rights", kubernetes.shares_etcd && platform.is_etcd_client()),
         ("mount", kubernetes.storage_class.is_some() && !has_uniform_mount(context, &roles)),
         ("secret", kubernetes.etcd_proxy && !platform.is_etcd_client()),
@@ -258,7 +265,7 @@ fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Conte
         ("apart", bridge && !networks().any(|net| nodes.iter().all(|node| net.contains(node)))),
         ("crowded", if bridge { subnets.len() } else { 1 << (24 - kubernetes.pods.prefix_len()) } < nodes.len()),
     ];
-    reasons.into_iter().find_map(|(why, holds)| holds.then_some(why))
+    reasons.into_iter().find_map(|(why, applies)| applies.then_some(why))
 }
 
 /// Refuses labels and taints that would have no effect. `platform`: set if Quorate deploys its Kubernetes.

@@ -67,7 +67,7 @@ const ETCD_VERSIONS: [&str; 1] = [ETCD_VERSION];
 struct Findings<'t> {
     problems: Vec<Problem>,
     doubts: Vec<FileWarning>,
-    /// The file, for the few checks of how a value is written.
+    /// The cluster file's text, for the checks that depend on how a value is written.
     text: &'t str,
 }
 
@@ -86,10 +86,10 @@ impl<'t> Findings<'t> {
     }
 
     /// The name that was probably meant. Skipped after 100 problems, which usually have one cause, because comparing
-    /// every word with every name is slow.
-    fn nearest<'n>(&self, word: &str, names: impl IntoIterator<Item = &'n str>) -> &'n str {
-        let few = self.problems.len() < 100;
-        few.then(|| suggest::nearest(word, names)).flatten().unwrap_or("none")
+    /// every pair of names is slow.
+    fn nearest<'n>(&self, name: &str, names: impl IntoIterator<Item = &'n str>) -> &'n str {
+        let is_under_limit = self.problems.len() < 100;
+        is_under_limit.then(|| suggest::nearest(name, names)).flatten().unwrap_or("none")
     }
 
     fn written(&self, span: Span) -> &'t str {
@@ -112,7 +112,7 @@ impl<'t> Findings<'t> {
         keys.iter().find(empty).copied().unwrap_or("none")
     }
 
-    /// A number inside the bounds, or a finding.
+    /// Returns the number if it is within the bounds, and reports it otherwise.
     fn number<T: TryFrom<i64>>(&mut self, key: &str, value: &At<i64>, min: i64, max: i64) -> Option<T> {
         // The parser reads `8_080` as 8080, but the author may have meant another number.
         let written = self.written(value.span);
@@ -134,13 +134,12 @@ impl<'t> Findings<'t> {
     }
 }
 
-/// Checks everything.
 pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problems> {
     let mut found = Findings::new(text);
     let runs = file.spec.services.iter_mut().filter_map(|service| service.run.as_mut());
     runs.for_each(|run| files::split_entries(&mut run.value, &found));
     file.spec.services.iter_mut().for_each(|service| compose::expand(service, &mut found));
-    // A service that is only partly understood would cause misleading findings.
+    // A partly converted service would cause misleading findings.
     if !found.problems.is_empty() {
         found.problems.sort_by_key(|p| (p.span, p.code));
         return Err(Problems(found.problems));
@@ -197,9 +196,10 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     }
     if let Some((pair, kubernetes)) = bootstrap.as_mut().zip(kubernetes.as_ref()) {
         pair.mirrors.extend(kubernetes.image_repository.split('/').next().map(str::to_owned));
-        let of_platform = platform.filter(|_| kubernetes.install.is_some()).map_or(&[][..], |it| it.image_registries());
-        // The pair would replace a mirror that the file names.
-        let unmirrored = of_platform.iter().filter(|registry| !kubernetes.mirrors.contains_key(**registry));
+        let platform_registries =
+            platform.filter(|_| kubernetes.install.is_some()).map_or(&[][..], |it| it.image_registries());
+        // The bootstrap pair must not override a mirror that the cluster file configures.
+        let unmirrored = platform_registries.iter().filter(|registry| !kubernetes.mirrors.contains_key(**registry));
         pair.mirrors.extend(unmirrored.map(|registry| (*registry).to_owned()));
         pair.mirrors.retain(|registry| !endpoints.iter().any(|e| e.pair && e.names.contains(registry)));
         pair.mirrors.sort();
@@ -214,10 +214,11 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
         requested.and_then(|(at, storage)| files_backup::check(at, (storage, &hosts), others, &mut found));
     let offline = platform::offline(spec, &mut found);
     // The gateway of Rainbond 6 listens on 12379, where the cluster's etcd would move to, and leaves 2379 free.
-    let brings_etcd = platform.is_some_and(|p| p.kind.uses_etcd() && !(p.is_rainbond_6() && kubernetes.is_some()));
-    let avoid_default_ports = brings_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
-    let by = owners::etcd_owner(spec, &hosts, &services, &mut found);
-    let etcd = etcd(spec.etcd.as_ref(), by, avoid_default_ports, &mut found);
+    let platform_has_etcd =
+        platform.is_some_and(|p| p.kind.uses_etcd() && !(p.is_rainbond_6() && kubernetes.is_some()));
+    let avoid_default_ports = platform_has_etcd && endpoints.iter().any(|e| e.ports_by == Owner::Platform);
+    let etcd_by = owners::etcd_owner(spec, &hosts, &services, &mut found);
+    let etcd = etcd(spec.etcd.as_ref(), etcd_by, avoid_default_ports, &mut found);
     if found.problems.is_empty() {
         suspicious::check(spec, &mut found);
         let (hosts, respelled) = hosts::finish(hosts);
@@ -265,8 +266,8 @@ pub(crate) fn header_problems(text: &str) -> Vec<Problem> {
 fn header(api_version: &At<String>, kind: &At<String>, found: &mut Findings) {
     for (code, at, expected) in [(codes::API_VERSION, api_version, API_VERSION), (codes::KIND, kind, KIND)] {
         // `kind` is case-insensitive.
-        let right = if expected == KIND { at.value.eq_ignore_ascii_case(KIND) } else { at.value == expected };
-        if !right {
+        let is_valid = if expected == KIND { at.value.eq_ignore_ascii_case(KIND) } else { at.value == expected };
+        if !is_valid {
             found.add(code.at(at.span).arg("found", &at.value).arg("expected", expected));
         }
     }
@@ -274,7 +275,7 @@ fn header(api_version: &At<String>, kind: &At<String>, found: &mut Findings) {
 
 fn engines(at: &At<raw::Engines>, found: &mut Findings) -> Engines {
     match at.value.from.as_slice() {
-        [word] if word.trim() == "packages" => Engines::Packages,
+        [keyword] if keyword.trim() == "packages" => Engines::Packages,
         images => Engines::Image {
             paths: images
                 .iter()

@@ -29,7 +29,7 @@ pub(super) fn is_label(name: &str) -> bool {
         && !name.ends_with('-')
 }
 
-/// Labels with dots between them, at most 253 bytes (RFC 1035).
+/// Dot-separated labels, at most 253 bytes (RFC 1035).
 pub(super) fn is_dns_name(name: &str) -> bool {
     name.len() <= 253 && name.split('.').all(is_label)
 }
@@ -48,7 +48,6 @@ pub(super) fn is_local(name: &str) -> bool {
     LOCAL.contains(&name.split('.').next().unwrap_or_default()) || name.ends_with(".localhost")
 }
 
-/// Refuses an invalid DNS name.
 pub(super) fn dns_name(name: &At<String>, found: &mut Findings) {
     // An address in place of a name would otherwise pass: its octets are labels.
     if !is_dns_name(&name.value) || name.value.parse::<IpAddr>().is_ok() {
@@ -68,7 +67,6 @@ pub(super) fn server(name: &At<String>, found: &mut Findings) {
     }
 }
 
-/// Maximum length of a file name, in bytes.
 const MAX_FILE: usize = 255;
 
 /// Whether MariaDB accepts a name for a schema, a table or an account. A quoted name may contain any character of the
@@ -79,9 +77,9 @@ const MAX_FILE: usize = 255;
 /// bytes.
 pub fn is_database_name(name: &str, max: usize) -> bool {
     let plain = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    let file: usize = name.chars().map(|c| if plain(c) { 1 } else { 5 }).sum();
+    let file_name_bytes: usize = name.chars().map(|c| if plain(c) { 1 } else { 5 }).sum();
     (1..=max).contains(&name.chars().count())
-        && file <= MAX_FILE
+        && file_name_bytes <= MAX_FILE
         && name.chars().all(|c| !c.is_control() && u32::from(c) <= 0xffff)
         && !name.ends_with(' ')
         // MariaDB's prefix for legacy names that are not encoded.
@@ -103,7 +101,6 @@ pub(super) fn database_name(code: Code, name: &At<String>, max: usize, found: &m
     }
 }
 
-/// Refuses duplicate names.
 pub(super) fn unique<'a>(what: &str, names: impl IntoIterator<Item = &'a At<String>>, found: &mut Findings) {
     let mut first: BTreeMap<&str, &At<String>> = BTreeMap::new();
     for name in names {
@@ -120,10 +117,10 @@ pub(super) fn unique<'a>(what: &str, names: impl IntoIterator<Item = &'a At<Stri
 mod tests {
     use super::is_database_name;
 
-    /// Each was tried on MariaDB 10.11.
+    /// Each name was tested on MariaDB 10.11.
     #[test]
     fn database_names_follow_mariadb_rules() {
-        let long = |of: &str, count| of.repeat(count);
+        let long = |text: &str, count| text.repeat(count);
         for name in
             ["web-shop", "商店", "a.b", "a/b", "a b", "1e5", "-x", "a'b", "a`b", &long("x", 64), &long("商", 51)]
         {

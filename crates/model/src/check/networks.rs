@@ -61,7 +61,6 @@ fn cidr(text: &At<String>, found: &mut Findings) -> Option<IpNet> {
     Some(cidr.trunc())
 }
 
-/// The network that contains the address.
 pub(super) fn containing<'n, 'a>(
     networks: &'n [CheckedNetwork<'a>],
     address: IpAddr,
@@ -97,7 +96,7 @@ pub(super) fn parse_address(at: &At<String>, found: &mut Findings) -> Option<IpA
     address
 }
 
-/// Whether one machine can have the address and others can reach it there.
+/// False for loopback, unspecified, multicast and broadcast addresses.
 fn is_unicast(address: &IpAddr) -> bool {
     let broadcast = matches!(address, IpAddr::V4(v4) if v4.is_broadcast());
     !(address.is_loopback() || address.is_unspecified() || address.is_multicast() || broadcast)

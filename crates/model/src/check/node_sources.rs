@@ -8,7 +8,7 @@ use crate::upstream::{RuntimeVersions, Upstream, Version};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// Each key with its oldest and newest series. Older releases lack a static build or a program that Quorate uses, and
+/// Each key with its oldest and newest series. Older releases lack a static build or a binary that Quorate uses, and
 /// etcd 3.7 has other settings for its corruption checks.
 const SERIES: [(&str, [(u32, u32); 2]); 4] = [
     ("etcd", [(3, 5), (3, 6)]),
@@ -20,7 +20,7 @@ const SERIES: [(&str, [(u32, u32); 2]); 4] = [
 pub(super) fn upstream(at: Option<&At<raw::Upstream>>, shares_etcd: bool, found: &mut Findings) -> Upstream {
     let Some(At { value: raw, span }) = at else { return Upstream::default() };
     let written = [&raw.etcd, &raw.containerd, &raw.runc, &raw.cni_plugins];
-    let mut invalid = |key: &str, at: &At<String>| {
+    let mut report_invalid = |key: &str, at: &At<String>| {
         found.add(codes::KUBERNETES_UPSTREAM.at(at.span).arg("key", key).arg("value", redact_credentials(&at.value)));
     };
     let mut versions = [None; 4];
@@ -28,21 +28,21 @@ pub(super) fn upstream(at: Option<&At<raw::Upstream>>, shares_etcd: bool, found:
         let Some(at) = at else { continue };
         *version = Version::parse(&at.value).filter(|version| (oldest..=newest).contains(&version.series()));
         if version.is_none() {
-            invalid(key, at);
+            report_invalid(key, at);
         }
     }
     let from = raw.from.as_ref().map(|at| {
-        let place = at.value.trim().trim_end_matches('/');
-        if !is_https_url_or_path(place) {
-            invalid("from", at);
+        let location = at.value.trim().trim_end_matches('/');
+        if !is_https_url_or_path(location) {
+            report_invalid("from", at);
         }
-        place.to_owned()
+        location.to_owned()
     });
     if let Some(at) = raw.etcd.as_ref().filter(|_| shares_etcd) {
         found.add(codes::KUBERNETES_UPSTREAM_SHARED.at(at.span));
     }
-    let of_runtime = SERIES.iter().zip(written).skip(1);
-    let missing: Vec<_> = of_runtime.filter(|(_, at)| at.is_none()).map(|((key, _), _)| *key).collect();
+    let runtime_keys = SERIES.iter().zip(written).skip(1);
+    let missing: Vec<_> = runtime_keys.filter(|(_, at)| at.is_none()).map(|((key, _), _)| *key).collect();
     if matches!(missing.len(), 1 | 2) {
         found.add(codes::KUBERNETES_UPSTREAM_PARTIAL.at(*span).arg("missing", missing.join(", ")));
     }

@@ -26,10 +26,10 @@ pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
         channels.extend(ssh::source("urlFrom", url, found).map(|url| Channel::Hook { kind, url, secret }));
     }
     channels.extend(raw.email.as_ref().map(|raw| Channel::Email(email(raw, found))));
-    let word = |chinese| if chinese { "zh-CN" } else { "en" };
+    let language_tag = |chinese| if chinese { "zh-CN" } else { "en" };
     let proxy = super::http_proxy::check("notify.proxy", raw.proxy.as_ref(), found);
     Notify {
-        chinese: fields::parse_keyword("language", raw.language.as_ref(), &[false, true], word, found),
+        chinese: fields::parse_keyword("language", raw.language.as_ref(), &[false, true], language_tag, found),
         proxy,
         channels,
     }
@@ -43,7 +43,7 @@ fn email(raw: &raw::Email, found: &mut Findings) -> Email {
         (None, Some(port)) if port.value == i64::from(IMPLICIT) => MailTls::Implicit,
         (tls, _) => fields::parse_keyword("tls", tls.as_ref(), &MailTls::ALL, MailTls::word, found),
     };
-    let usual = match tls {
+    let default_port = match tls {
         MailTls::Starttls => 587,
         MailTls::Implicit => IMPLICIT,
         MailTls::None => 25,
@@ -60,7 +60,7 @@ fn email(raw: &raw::Email, found: &mut Findings) -> Email {
     let user = raw.user.as_ref().unwrap_or(&raw.from).value.clone();
     Email {
         server: raw.server.value.clone(),
-        port: raw.port.as_ref().and_then(|at| found.port(at)).unwrap_or(usual),
+        port: raw.port.as_ref().and_then(|at| found.port(at)).unwrap_or(default_port),
         tls,
         from: raw.from.value.clone(),
         to: raw.to.value.iter().map(|at| at.value.clone()).collect(),
@@ -69,8 +69,9 @@ fn email(raw: &raw::Email, found: &mut Findings) -> Email {
 }
 
 fn is_mailbox(address: &str) -> bool {
-    let word = |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || "_%+-=".contains(c));
-    address
-        .split_once('@')
-        .is_some_and(|(local, domain)| local.split('.').all(word) && names::is_dns_name(&domain.to_ascii_lowercase()))
+    let is_atom =
+        |part: &str| !part.is_empty() && part.chars().all(|c| c.is_ascii_alphanumeric() || "_%+-=".contains(c));
+    address.split_once('@').is_some_and(|(local, domain)| {
+        local.split('.').all(is_atom) && names::is_dns_name(&domain.to_ascii_lowercase())
+    })
 }

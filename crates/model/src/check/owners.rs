@@ -15,9 +15,10 @@ pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found:
     let ports = if address == Owner::Platform { address } else { ports };
     let Some(at) = [&raw.by, &raw.ports_by].into_iter().flatten().find(|at| at.value == Owner::Platform.word()) else {
         // Unless a gateway proxies the endpoint, no Quorate component can serve the control plane's ports.
-        let managers = raw.name.value == CONTROL && raw.vip.is_some() && raw.ports_by.is_none() && !proxied;
-        let theirs = (managers && !has_kubernetes(spec)) || is_bootstrap(raw, spec);
-        return (address, if theirs { Owner::Platform } else { ports });
+        let is_direct_control_vip =
+            raw.name.value == CONTROL && raw.vip.is_some() && raw.ports_by.is_none() && !proxied;
+        let is_platform_served = (is_direct_control_vip && !has_kubernetes(spec)) || is_bootstrap(raw, spec);
+        return (address, if is_platform_served { Owner::Platform } else { ports });
     };
     let why = if spec.platform.is_none() || kind(spec) == Some(PlatformKind::Kubernetes) {
         Some("installer")
@@ -45,26 +46,26 @@ pub(super) fn etcd_owner(
         return Owner::Quorate;
     };
     let owner = fields::parse_keyword("by", Some(at), &Owner::ALL, Owner::word, found);
-    let ports = etcd.client_port.is_some() || etcd.peer_port.is_some();
-    let against = [
+    let has_ports = etcd.client_port.is_some() || etcd.peer_port.is_some();
+    let reasons = [
         ("installer", has_kubernetes(spec) || !kind(spec).is_some_and(PlatformKind::uses_etcd)),
         ("database", spec.database.as_ref().is_some_and(|database| database.value.external.is_none())),
         ("once", services.iter().any(Service::is_singleton)),
-        ("own", ports || hosts.iter().any(|host| host.roles.contains(&Role::Etcd))),
+        ("own", has_ports || hosts.iter().any(|host| host.roles.contains(&Role::Etcd))),
     ];
-    if let Some((why, _)) = against.into_iter().find(|(_, holds)| *holds && owner == Owner::Platform) {
+    if let Some((why, _)) = reasons.into_iter().find(|(_, applies)| *applies && owner == Owner::Platform) {
         found.add(codes::ETCD_NEEDED.at(at.span).arg("why", why));
     }
     owner
 }
 
-/// Whether it leads to DCE's bootstrap hosts.
+/// Whether DCE's bootstrap hosts serve the endpoint.
 pub(super) fn is_bootstrap(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
     // A misspelt kind is reported separately.
     raw.name.value == BOOTSTRAP && spec.platform.is_some() && kind(spec).is_none_or(|kind| kind == PlatformKind::Dce)
 }
 
-/// Whether it leads to the bootstrap hosts that Quorate runs.
+/// Whether Quorate's bootstrap pair serves the endpoint.
 pub(super) fn is_pair(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
     raw.name.value == BOOTSTRAP && spec.bootstrap.is_some()
 }

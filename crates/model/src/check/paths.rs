@@ -26,8 +26,9 @@ pub(super) fn local_path(at: &At<String>, found: &mut Findings) -> PathBuf {
 /// The problem with a path's syntax, for both local and remote paths.
 pub(super) fn syntax_problem(path: &str, at: &At<String>) -> Option<Problem> {
     // In double quotes the backslash of `D:\tools` has become a tab.
-    let follows = |next: u8| matches!(next, b'\\' | b'/') || next.is_ascii_control();
-    let drive = matches!(path.as_bytes(), [letter, b':', next, ..] if letter.is_ascii_alphabetic() && follows(*next));
+    let is_separator = |next: u8| matches!(next, b'\\' | b'/') || next.is_ascii_control();
+    let drive =
+        matches!(path.as_bytes(), [letter, b':', next, ..] if letter.is_ascii_alphabetic() && is_separator(*next));
     let variable = |part: &str| {
         part.starts_with('$') || part.contains("${") || part.starts_with('%') && (part.ends_with('%') || part == path)
     };
@@ -38,8 +39,8 @@ pub(super) fn syntax_problem(path: &str, at: &At<String>) -> Option<Problem> {
     } else if path.split('/').any(variable) {
         Some(codes::PATH_VARIABLE.at(at.span))
     } else {
-        let sign = path.chars().next_back().filter(|c| matches!(c, ',' | ';' | '，' | '；' | '、' | '。'))?;
-        Some(codes::STRAY_END.at(at.span).arg("sign", sign))
+        let punctuation = path.chars().next_back().filter(|c| matches!(c, ',' | ';' | '，' | '；' | '、' | '。'))?;
+        Some(codes::STRAY_END.at(at.span).arg("sign", punctuation))
     }
 }
 

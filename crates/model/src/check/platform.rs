@@ -11,28 +11,28 @@ use crate::{codes, raw};
 
 pub(super) fn check(spec: &raw::Spec, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Platform> {
     let at = spec.platform.as_ref()?;
-    let word = &at.value.kind;
-    let Some(kind) = PlatformKind::from_word(&word.value) else {
-        let words: Vec<&str> = PlatformKind::ALL.into_iter().map(PlatformKind::word).collect();
-        report_unknown(codes::UNKNOWN_PLATFORM, "kind", word, &words, found);
+    let kind_name = &at.value.kind;
+    let Some(kind) = PlatformKind::from_word(&kind_name.value) else {
+        let expected: Vec<&str> = PlatformKind::ALL.into_iter().map(PlatformKind::word).collect();
+        report_unknown(codes::UNKNOWN_PLATFORM, "kind", kind_name, &expected, found);
         return None;
     };
     let control = hosts.iter().any(|h| h.roles.contains(&Role::Control) || h.roles_unclear);
     if !control && !hosts.is_empty() {
-        found.add(codes::PLATFORM_NO_CONTROL.at(word.span).arg("kind", kind.word()));
+        found.add(codes::PLATFORM_NO_CONTROL.at(kind_name.span).arg("kind", kind.word()));
     }
     // A database built into the platform is declared as a service, so that the file states where it runs.
-    let among_services = spec.services.iter().any(is_database);
+    let has_database_service = spec.services.iter().any(is_database);
     let version = at.value.version.as_ref().and_then(|v| version(kind, v, found));
     let patch = at.value.version.as_ref().and_then(|v| v.value.split('.').nth(2)?.parse().ok());
     let platform = Platform { kind, version, patch };
-    // Whether Rancher needs a database depends on its version, which may be a finding of its own.
+    // Whether Rancher needs a database depends on its version, which is reported separately if invalid.
     let undecided = kind == PlatformKind::Rancher && at.value.version.is_some() && version.is_none();
-    if platform.uses_database() && !undecided && spec.database.is_none() && !among_services {
-        found.add(codes::PLATFORM_NO_DATABASE.at(word.span).arg("kind", kind.word()));
+    if platform.uses_database() && !undecided && spec.database.is_none() && !has_database_service {
+        found.add(codes::PLATFORM_NO_DATABASE.at(kind_name.span).arg("kind", kind.word()));
     }
     if kind == PlatformKind::Rainbond && version == Some((5, 1)) && has_single_host_database(spec, hosts) {
-        let finding = codes::PLATFORM_DATABASE_ALONE.at(word.span);
+        let finding = codes::PLATFORM_DATABASE_ALONE.at(kind_name.span);
         found.add(finding.arg("kind", kind.word()).arg("version", "5.1"));
     }
     if platform.by_grctl() {
@@ -92,12 +92,12 @@ fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<
 
 /// Whether a control plane on several hosts depends on a database that fails with a single host.
 fn has_single_host_database(spec: &raw::Spec, hosts: &[CheckedHost<'_>]) -> bool {
-    let several = hosts.iter().filter(|h| h.roles.contains(&Role::Control)).count() > 1;
+    let has_several_control_hosts = hosts.iter().filter(|h| h.roles.contains(&Role::Control)).count() > 1;
     let single = spec.database.as_ref().is_some_and(|d| d.value.single.is_some());
     let built_in = spec.services.iter().filter(|s| is_database(s)).any(|s| {
-        let places = s.hosts.as_ref().map_or(0, |h| h.value.len());
+        let host_count = s.hosts.as_ref().map_or(0, |h| h.value.len());
         let needs = s.needs.as_ref().map_or(1, |n| n.value);
-        places > 0 && i64::try_from(places).is_ok_and(|places| places <= needs)
+        host_count > 0 && i64::try_from(host_count).is_ok_and(|host_count| host_count <= needs)
     });
-    several && (single || (spec.database.is_none() && built_in))
+    has_several_control_hosts && (single || (spec.database.is_none() && built_in))
 }

@@ -41,28 +41,28 @@ pub(super) fn check(
 }
 
 fn etcd_members<'h, 'a>(hosts: &'h [CheckedHost<'a>]) -> Vec<&'h CheckedHost<'a>> {
-    let with = |role| hosts.iter().filter(|h| h.roles.contains(&role)).collect::<Vec<_>>();
-    let named = with(Role::Etcd);
-    if named.is_empty() { with(Role::Control) } else { named }
+    let with_role = |role| hosts.iter().filter(|h| h.roles.contains(&role)).collect::<Vec<_>>();
+    let dedicated = with_role(Role::Etcd);
+    if dedicated.is_empty() { with_role(Role::Control) } else { dedicated }
 }
 
 /// Refuses IPv6 members, because members are configured with each other's addresses in an IPv4-only syntax.
 fn refuse_ipv6<'h, 'a: 'h>(members: impl Iterator<Item = (&'static str, &'h CheckedHost<'a>)>, found: &mut Findings) {
-    let mut there = members.filter_map(|(engine, host)| match host.address {
+    let mut ipv6_members = members.filter_map(|(engine, host)| match host.address {
         Some(address @ IpAddr::V6(_)) => Some((engine, host, address)),
         _ => None,
     });
     // Report only the first member; the same advice applies to the others.
-    if let Some((engine, host, address)) = there.next() {
+    if let Some((engine, host, address)) = ipv6_members.next() {
         let finding = codes::IPV6_MEMBER.at(host.raw.address.span).arg("host", host.name());
         found.add(finding.arg("address", address).arg("engine", engine));
     }
 }
 
-fn etcd(place: Span, members: &[&CheckedHost<'_>], found: &mut Findings) {
+fn etcd(span: Span, members: &[&CheckedHost<'_>], found: &mut Findings) {
     let count = hosts::count_after_replacements(members);
     let Some(last) = members.last() else {
-        found.add(codes::ETCD_NONE.at(place));
+        found.add(codes::ETCD_NONE.at(span));
         return;
     };
     if count > MAX_ETCD {
@@ -89,7 +89,7 @@ fn compute(hosts: &[CheckedHost<'_>], found: &mut Findings) {
     }
 }
 
-/// Applies Rainbond 5.1's limit, which like the minimum belongs to its highly available layout.
+/// Checks Rainbond 5.1's maximum of compute hosts. Like the minimum, it applies only to highly available clusters.
 pub(super) fn rainbond_5_1(hosts: &[CheckedHost<'_>], found: &mut Findings) {
     let compute = compute_hosts(hosts);
     let too_many = compute.len() > MAX_COMPUTE_RAINBOND_5_1 && etcd_members(hosts).len() >= 3;
@@ -98,12 +98,10 @@ pub(super) fn rainbond_5_1(hosts: &[CheckedHost<'_>], found: &mut Findings) {
     }
 }
 
-/// How many of `members` must agree.
 pub(super) fn majority(members: usize) -> usize {
     members / 2 + 1
 }
 
-/// How many of `members` may be lost at once.
 pub(super) fn tolerated_failures(members: usize) -> usize {
     members - majority(members)
 }

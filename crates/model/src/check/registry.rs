@@ -60,7 +60,7 @@ fn endpoint(at: &At<raw::Bootstrap>, spec: &raw::Spec, endpoints: &[Endpoint], f
     }
 }
 
-/// A name or an IPv4 address, perhaps with a port.
+/// Accepts a DNS name or an IPv4 address, with an optional port.
 fn registry(at: &At<String>, found: &mut Findings) -> String {
     let (name, port) = at.value.split_once(':').unwrap_or((&at.value, "443"));
     if !names::is_dns_name(name) || port.starts_with('+') || port.parse::<u16>().is_err() {

@@ -11,17 +11,17 @@ use crate::types::{Endpoint, PLATFORM};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-/// The value from Rancher's guide (requirement RA16-19): its agents' connections are idle for minutes.
+/// The value from Rancher's guide: its agents' connections are idle for minutes.
 const TIMEOUT_S: u32 = 900;
-/// A stream such as a watch can be silent for hours, and HTTP/2 pings do not reset HAProxy's timers.
+/// A stream such as a watch can be idle for hours, and HTTP/2 pings do not reset HAProxy's timers.
 const GRPC_TIMEOUT_S: u32 = 86_400;
 
-/// The routes so far.
+/// The routes checked so far, to detect conflicts.
 pub(super) struct Table<'a> {
     context: ServiceContext<'a>,
     /// The endpoint ports that have a TCP passthrough route.
     tcp: BTreeSet<(&'a str, i64)>,
-    /// Endpoint, port, name, path and whether it is gRPC → the service. Gateways recognise gRPC by its content type.
+    /// The service for each (endpoint, port, host name, path, is gRPC). Gateways recognise gRPC by its content type.
     taken: BTreeMap<(String, u16, String, String, bool), String>,
 }
 
@@ -59,8 +59,8 @@ impl<'a> Table<'a> {
         };
         let hosts: Vec<String> = raw.hosts.iter().flat_map(|at| &at.value).map(name).collect();
         let path = raw.path.as_ref().map_or_else(String::new, |at| {
-            let fine = at.value.starts_with('/') && is_alphanumeric_or(&at.value, "/._~-");
-            check_format("path", &at.value, at.span, fine, found).trim_end_matches('/').to_owned()
+            let is_valid = at.value.starts_with('/') && is_alphanumeric_or(&at.value, "/._~-");
+            check_format("path", &at.value, at.span, is_valid, found).trim_end_matches('/').to_owned()
         });
         let mut number = |key, at: &Option<At<i64>>, max| at.as_ref().and_then(|at| found.number(key, at, 1, max));
         let timeout_s = number("timeoutSeconds", &raw.timeout_seconds, 604_800);
@@ -84,9 +84,9 @@ impl<'a> Table<'a> {
 
     fn endpoint(&self, raw: &raw::Route, span: Span, found: &mut Findings) -> Option<&'a Endpoint> {
         let name = At { value: endpoint_of(raw).to_owned(), span: raw.endpoint.as_ref().map_or(span, |at| at.span) };
-        let written: Vec<&str> = self.context.spec.endpoints.iter().map(|e| e.name.value.as_str()).collect();
-        if !written.contains(&name.value.as_str()) {
-            report_unknown(codes::UNKNOWN_ENDPOINT, "name", &name, &written, found);
+        let declared: Vec<&str> = self.context.spec.endpoints.iter().map(|e| e.name.value.as_str()).collect();
+        if !declared.contains(&name.value.as_str()) {
+            report_unknown(codes::UNKNOWN_ENDPOINT, "name", &name, &declared, found);
         }
         let endpoint = self.context.endpoints.iter().find(|endpoint| endpoint.name == name.value)?;
         front::require_gateways(endpoint, self.context.hosts, name.span, found).then_some(endpoint)
@@ -102,11 +102,11 @@ impl<'a> Table<'a> {
         found: &mut Findings,
     ) -> Option<Vec<u16>> {
         let tcp = protocol == Protocol::Tcp;
-        let fits = |port: &u16| match &endpoint.tls {
+        let is_usable = |port: &u16| match &endpoint.tls {
             Some(tls) if tls.ports.contains(port) => !tcp,
             _ => tcp || !self.tcp.contains(&(endpoint.name.as_str(), i64::from(*port))),
         };
-        let free: Vec<u16> = endpoint.ports.iter().copied().filter(fits).collect();
+        let free: Vec<u16> = endpoint.ports.iter().copied().filter(is_usable).collect();
         let wanted = raw.at.as_ref().or(tcp.then_some(&raw.port));
         let chosen: Vec<u16> =
             free.iter().copied().filter(|p| wanted.is_none_or(|at| at.value == i64::from(*p))).collect();

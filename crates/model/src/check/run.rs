@@ -33,43 +33,44 @@ pub(super) fn check(
 ) -> Option<Run> {
     let (raw, name) = (&at.value, &service.name);
     check_format("name", &name.value, name.span, name.value.len() <= MAX_NAME, found);
-    let mut known = TemplateScope::new(raw, ports, context);
-    known.variables.extend(service.vip.as_ref().map(|_| ("vip".to_owned(), Variable::Vip)));
+    let mut scope = TemplateScope::new(raw, ports, context);
+    scope.variables.extend(service.vip.as_ref().map(|_| ("vip".to_owned(), Variable::Vip)));
     let mut number = |key, at: &Option<At<i64>>, min, max| at.as_ref().and_then(|at| found.number(key, at, min, max));
     let memory_mib = number("memoryMib", &raw.memory_mib, 16, 1 << 24);
     let start_s = number("startSeconds", &raw.start_seconds, 1, 3000).unwrap_or(DEFAULT_START_S);
     let drain_s = number("drainSeconds", &raw.drain_seconds, 0, 600).unwrap_or(10);
     let uid = number("uid", &raw.uid, 100, i32::MAX.into());
-    let mut word = |what, at: &At<String>, signs| {
-        let fine = is_alphanumeric_or(&at.value, signs) && !at.value.starts_with(['-', '.', '/']);
-        check_format(what, &at.value, at.span, fine, found)
+    let mut check_name = |what, at: &At<String>, extra_chars| {
+        let is_name = is_alphanumeric_or(&at.value, extra_chars) && !at.value.starts_with(['-', '.', '/']);
+        check_format(what, &at.value, at.span, is_name, found)
     };
-    let packages = raw.packages.iter().map(|at| word("package", at, "+-.")).collect();
-    let user = raw.user.as_ref().map(|at| word("user", at, if raw.image.is_some() { "_-.:" } else { "_-." }));
-    let time_zone = raw.time_zone.as_ref().map(|at| word("zone", at, "_-+/"));
+    let packages = raw.packages.iter().map(|at| check_name("package", at, "+-.")).collect();
+    let user = raw.user.as_ref().map(|at| check_name("user", at, if raw.image.is_some() { "_-.:" } else { "_-." }));
+    let time_zone = raw.time_zone.as_ref().map(|at| check_name("zone", at, "_-+/"));
     if let Some(at) = raw.uid.as_ref().filter(|_| raw.user.is_some()) {
         found.add(codes::ONE_OF.at(at.span).arg("key", "run").arg("keys", "user, uid"));
     } else if raw.command.is_none() {
         refuse_keys_without("command", [("uid", raw.uid.as_ref().map(|at| at.span))], found);
     }
     let entrypoint = raw.entrypoint.as_ref().map(|at| {
-        let program = at.value.list().first().map_or("", |word| word.value.as_str());
+        let program = at.value.list().first().map_or("", |arg| arg.value.as_str());
         check_format("program", program, at.span, program.is_empty() || is_alphanumeric_or(program, "/._-+@"), found)
     });
     let mut env = BTreeMap::new();
     for (key, at) in &raw.variables {
         // Container runtimes pass these names on. systemd drops them from an environment file.
-        let signs = if raw.image.is_some() { "_.-" } else { "_" };
-        let is_valid = is_alphanumeric_or(key, signs) && key.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
+        let extra_chars = if raw.image.is_some() { "_.-" } else { "_" };
+        let is_valid =
+            is_alphanumeric_or(key, extra_chars) && key.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
         let key = check_format("variable", key, at.span, is_valid, found);
         check_format("line", &key, at.span, !at.value.contains(char::is_control), found);
-        env.insert(key, known.template(at, found));
+        env.insert(key, scope.template(at, found));
     }
     let mut files = BTreeMap::new();
     for (path, at) in &raw.files {
         files.insert(
             check_format("file", path, at.span, files::is_allowed(raw, path), found),
-            known.template(at, found),
+            scope.template(at, found),
         );
     }
     let sources = files::sources(raw, found);
@@ -86,7 +87,7 @@ pub(super) fn check(
         );
         secrets.insert(name, secret.password_from.as_ref().and_then(|at| ssh::secret(at, found)));
     }
-    let program = program(at, &known, found)?;
+    let program = program(at, &scope, found)?;
     let [storage, once] = [&raw.storage, &raw.once].map(|at| at.as_ref().is_some_and(|at| at.value));
     let spare_port = raw.spare_port.as_ref().and_then(|at| found.port(at));
     Some(Run {
@@ -122,30 +123,30 @@ pub(super) fn spare_port_conflict(service: &Service) -> Option<&'static str> {
         ("file", run.runtime().is_none() && run.files.values().any(has_port)),
         ("unused", !run.templates().any(has_port)),
     ];
-    reasons.into_iter().find_map(|(why, holds)| holds.then_some(why))
+    reasons.into_iter().find_map(|(why, applies)| applies.then_some(why))
 }
 
-fn program(at: &At<raw::Run>, known: &TemplateScope, found: &mut Findings) -> Option<Program> {
+fn program(at: &At<raw::Run>, scope: &TemplateScope, found: &mut Findings) -> Option<Program> {
     let raw = &at.value;
     if raw.image.is_none() {
         let lists = [("args", &raw.args), ("entrypoint", &raw.entrypoint)]
             .map(|(key, at)| (key, at.as_ref().map(|at| at.span)));
-        let words = [("archive", &raw.archive), ("runtime", &raw.runtime)]
+        let scalars = [("archive", &raw.archive), ("runtime", &raw.runtime)]
             .map(|(key, at)| (key, at.as_ref().map(|at| at.span)));
         let volumes = [("volumes", raw.volumes.as_ref().map(|at| at.span))];
-        refuse_keys_without("image", lists.into_iter().chain(words).chain(volumes), found);
+        refuse_keys_without("image", lists.into_iter().chain(scalars).chain(volumes), found);
     }
     match (&raw.image, &raw.unit, &raw.command) {
-        (Some(image), None, None) => Some(container(image, raw, known, found)),
+        (Some(image), None, None) => Some(container(image, raw, scope, found)),
         (None, Some(unit), None) => {
             let name = unit.value.strip_suffix(".service").unwrap_or(&unit.value);
-            let fine = is_alphanumeric_or(name, "_-.@") && !name.starts_with('-') && !name.starts_with("quorate-");
-            Some(Program::Unit(check_format("unit", name, unit.span, fine, found) + ".service"))
+            let is_valid = is_alphanumeric_or(name, "_-.@") && !name.starts_with('-') && !name.starts_with("quorate-");
+            Some(Program::Unit(check_format("unit", name, unit.span, is_valid, found) + ".service"))
         }
         (None, None, Some(command)) => {
-            let program = command.value.list().first().map_or("", |word| word.value.as_str());
+            let program = command.value.list().first().map_or("", |arg| arg.value.as_str());
             check_format("program", program, command.span, is_safe_path(program), found);
-            Some(Program::Command(known.arguments(command.value.list(), found)))
+            Some(Program::Command(scope.arguments(command.value.list(), found)))
         }
         _ => {
             found.add(
@@ -156,16 +157,17 @@ fn program(at: &At<raw::Run>, known: &TemplateScope, found: &mut Findings) -> Op
     }
 }
 
-fn container(image: &At<String>, raw: &raw::Run, known: &TemplateScope, found: &mut Findings) -> Program {
+fn container(image: &At<String>, raw: &raw::Run, scope: &TemplateScope, found: &mut Findings) -> Program {
     let is_digest = |text: &str| {
         text.strip_prefix("sha256:").is_some_and(|hex| hex.len() == 64 && hex.chars().all(|c| c.is_ascii_hexdigit()))
     };
     let pinned =
         |(name, digest): (&str, &str)| is_alphanumeric_or(name, "._-/:") && !name.starts_with('-') && is_digest(digest);
     // An image that is loaded from an archive has no registry digest.
-    let fine = is_digest(&image.value) || (raw.archive.is_none() && image.value.split_once('@').is_some_and(pinned));
+    let is_valid =
+        is_digest(&image.value) || (raw.archive.is_none() && image.value.split_once('@').is_some_and(pinned));
     let reference =
-        check_format(if raw.archive.is_some() { "id" } else { "image" }, &image.value, image.span, fine, found);
+        check_format(if raw.archive.is_some() { "id" } else { "image" }, &image.value, image.span, is_valid, found);
     let archive =
         raw.archive.as_ref().map(|at| check_format("file", &at.value, at.span, is_safe_path(&at.value), found).into());
     let volume = |at: &At<raw::OrText<raw::Volume>>| {
@@ -179,7 +181,7 @@ fn container(image: &At<String>, raw: &raw::Run, known: &TemplateScope, found: &
     // A runtime's `--entrypoint` takes only the program.
     let leading = raw.entrypoint.iter().flat_map(|at| at.value.list()).skip(1);
     let args: Vec<_> = leading.chain(raw.args.iter().flat_map(|at| at.value.list())).cloned().collect();
-    let args = known.arguments(&args, found);
+    let args = scope.arguments(&args, found);
     let runtime = fields::parse_keyword("runtime", raw.runtime.as_ref(), &Runtime::ALL, Runtime::word, found);
     Program::Image { reference, archive, args, volumes, runtime }
 }

@@ -38,8 +38,8 @@ pub(super) fn check(hosts: &[CheckedHost<'_>], networks: &[CheckedNetwork<'_>], 
     }
 }
 
-/// Whether the login for `other` would reach `owner` at this service address. Another port may be forwarded to `other`, and
-/// equal external addresses have their own error.
+/// Whether an SSH connection to `other` would reach `owner` at this service address. A different port may be forwarded
+/// to `other`, and equal external addresses are reported separately.
 fn logs_in_to(other: &CheckedHost<'_>, owner: &CheckedHost<'_>, address: IpAddr) -> bool {
     other.external == Some(address) && owner.external != Some(address) && other.ssh.port == owner.ssh.port
 }

@@ -46,8 +46,8 @@ fn service(
     let capability = capability(raw, keys.iter().any(|(_, span)| span.is_some()), found);
     let place = placement(raw, context.hosts, known, found);
     let routes: Vec<_> = raw.publish.iter().filter_map(|at| routes.add(&raw.name.value, at, found)).collect();
-    let further = raw.ports.iter().flat_map(|at| &at.value).flat_map(|at| compose::ports(at, found));
-    let mut ports: Vec<u16> = routes.iter().map(|route| route.port).chain(further).collect();
+    let additional = raw.ports.iter().flat_map(|at| &at.value).flat_map(|at| compose::ports(at, found));
+    let mut ports: Vec<u16> = routes.iter().map(|route| route.port).chain(additional).collect();
     let health = match &raw.health {
         Some(at) => health(
             at,
@@ -77,9 +77,9 @@ fn service(
     Some(service)
 }
 
-fn capability(raw: &raw::Service, checked: bool, found: &mut Findings) -> Option<Capability> {
+fn capability(raw: &raw::Service, is_optional: bool, found: &mut Findings) -> Option<Capability> {
     let Some(at) = &raw.capability else {
-        if !checked {
+        if !is_optional {
             found.add(codes::MISSING_KEY.at(raw.name.span).arg("key", "capability"));
         }
         return Some(Capability::Control);
@@ -98,7 +98,7 @@ fn capability(raw: &raw::Service, checked: bool, found: &mut Findings) -> Option
 }
 
 /// `published`: the file lists a port, although it may be invalid.
-fn health(at: &At<raw::Health>, first: Option<u16>, published: bool, found: &mut Findings) -> Option<Health> {
+fn health(at: &At<raw::Health>, first_port: Option<u16>, published: bool, found: &mut Findings) -> Option<Health> {
     let raw = &at.value;
     if raw.grpc.is_some() && (raw.http.is_some() || raw.command.is_some()) {
         found.add(codes::ONE_OF.at(at.span).arg("key", "health").arg("keys", "http, grpc, command"));
@@ -107,23 +107,23 @@ fn health(at: &At<raw::Health>, first: Option<u16>, published: bool, found: &mut
         if raw.http.is_some() || raw.port.is_some() {
             found.add(codes::ONE_OF.at(at.span).arg("key", "health").arg("keys", "http, port, command"));
         }
-        let program = command.value.list().first().map_or("", |word| word.value.as_str());
+        let program = command.value.list().first().map_or("", |arg| arg.value.as_str());
         check_format("program", program, command.span, program.starts_with('/'), found);
-        return Some(Health::Command(command.value.list().iter().map(|word| word.value.clone()).collect()));
+        return Some(Health::Command(command.value.list().iter().map(|arg| arg.value.clone()).collect()));
     }
-    if raw.port.is_none() && first.is_none() && !published {
+    if raw.port.is_none() && first_port.is_none() && !published {
         found.add(codes::MISSING_KEY.at(at.span).arg("key", "port"));
     }
-    let port = raw.port.as_ref().map_or(first, |at| found.port(at))?;
+    let port = raw.port.as_ref().map_or(first_port, |at| found.port(at))?;
     if let Some(At { value: name, span }) = &raw.grpc {
         // `grpc: true` would ask for a service of that name.
-        let fine = name.is_empty()
+        let is_valid = name.is_empty()
             || (is_alphanumeric_or(name, "._-/") && name.len() <= 255 && name != "true" && name != "false");
-        return Some(Health::Grpc { port, service: check_format("grpc", name, *span, fine, found) });
+        return Some(Health::Grpc { port, service: check_format("grpc", name, *span, is_valid, found) });
     }
     Some(raw.http.as_ref().map_or(Health::Tcp { port }, |path| {
-        let fine = path.value.starts_with('/') && is_alphanumeric_or(&path.value, "/._~-?=&%+,:");
-        Health::Http { port, path: check_format("path", &path.value, path.span, fine, found) }
+        let is_valid = path.value.starts_with('/') && is_alphanumeric_or(&path.value, "/._~-?=&%+,:");
+        Health::Http { port, path: check_format("path", &path.value, path.span, is_valid, found) }
     }))
 }
 
@@ -133,7 +133,7 @@ fn placement(
     known: &BTreeSet<&str>,
     found: &mut Findings,
 ) -> Option<ServicePlace> {
-    let about = |code: Code, span| code.at(span).arg("service", &raw.name.value);
+    let problem = |code: Code, span| code.at(span).arg("service", &raw.name.value);
     if raw.role.is_none() {
         refuse_keys_without("role", [("replicas", raw.replicas.as_ref().map(|at| at.span))], found);
     }
@@ -144,7 +144,7 @@ fn placement(
         (None, None, Some(external)) => {
             names::server(&external.value.address, found);
             if let Some(needs) = &raw.needs {
-                found.add(about(codes::NEEDS_WITHOUT_HOSTS, needs.span));
+                found.add(problem(codes::NEEDS_WITHOUT_HOSTS, needs.span));
             }
             return Some(ServicePlace::External { address: external.value.address.value.clone() });
         }
@@ -153,12 +153,12 @@ fn placement(
             return None;
         }
         (.., Some(_)) => {
-            found.add(about(codes::SERVICE_PLACE_SEVERAL, raw.name.span));
+            found.add(problem(codes::SERVICE_PLACE_SEVERAL, raw.name.span));
             return None;
         }
     };
     if chosen.is_empty() {
-        found.add(about(codes::SERVICE_PLACE_NONE, span));
+        found.add(problem(codes::SERVICE_PLACE_NONE, span));
         return None;
     }
     let needs = raw.needs.as_ref().map_or(Some(1), |n| found.number("needs", n, 1, len_i64(&chosen)))?;
@@ -172,19 +172,20 @@ fn hosts_with_role(
     found: &mut Findings,
 ) -> Option<Vec<HostName>> {
     let Some(role) = Role::from_word(&at.value) else {
-        let words = Role::ALL.map(Role::word);
+        let expected = Role::ALL.map(Role::word);
         let finding = codes::UNKNOWN_CHOICE.at(at.span).arg("key", "role").arg("value", &at.value);
-        found.add(finding.arg("nearest", found.nearest(&at.value, words)).arg("expected", words.join(", ")));
+        found.add(finding.arg("nearest", found.nearest(&at.value, expected)).arg("expected", expected.join(", ")));
         return None;
     };
-    let mut with: Vec<HostName> = hosts.iter().filter(|h| h.roles.contains(&role)).map(|h| h.name().into()).collect();
+    let mut matching: Vec<HostName> =
+        hosts.iter().filter(|h| h.roles.contains(&role)).map(|h| h.name().into()).collect();
     if hosts.iter().any(|h| h.roles_unclear) {
         return None;
     }
-    if let Some(replicas) = replicas.filter(|_| !with.is_empty()) {
-        with.truncate(found.number("replicas", replicas, 1, len_i64(&with))?);
+    if let Some(replicas) = replicas.filter(|_| !matching.is_empty()) {
+        matching.truncate(found.number("replicas", replicas, 1, len_i64(&matching))?);
     }
-    Some(with)
+    Some(matching)
 }
 
 pub(super) fn named_hosts(

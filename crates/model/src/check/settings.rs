@@ -96,18 +96,18 @@ fn normalize(name: &str) -> String {
 }
 
 fn setting(name: &str, value: &At<String>, keys: &[(&str, &str)], found: &mut Findings) -> (String, String) {
-    let written = normalize(name);
+    let normalized = normalize(name);
     let text = value.value.trim();
-    let named = !written.is_empty() && written.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_');
-    // A comment sign, a quote or a line break would end the value early.
-    if !named || text.contains(|c: char| c.is_control() || "#\"'\\".contains(c)) {
+    let is_valid_name = !normalized.is_empty() && normalized.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_');
+    // A `#`, a quote or a line break would end the value early.
+    if !is_valid_name || text.contains(|c: char| c.is_control() || "#\"'\\".contains(c)) {
         found.add(codes::BAD_SETTING.at(value.span).arg("name", name));
-    } else if let Some(why) = reserved(without_prefixes(&written)) {
+    } else if let Some(why) = reserved(without_prefixes(&normalized)) {
         found.add(codes::SETTING_RESERVED.at(value.span).arg("name", name).arg("why", why));
-    } else if let Some((_, key)) = keys.iter().find(|(setting, _)| *setting == without_prefixes(&written)) {
+    } else if let Some((_, key)) = keys.iter().find(|(setting, _)| *setting == without_prefixes(&normalized)) {
         found.add(codes::SETTING_HAS_KEY.at(value.span).arg("name", name).arg("key", key));
     }
-    (written, text.to_owned())
+    (normalized, text.to_owned())
 }
 
 fn without_prefixes(name: &str) -> &str {

@@ -37,9 +37,9 @@ impl<'a> SingletonChecker<'a> {
     }
 
     pub(super) fn services(&mut self, services: &mut [Service], found: &mut Findings) {
-        let written: BTreeMap<_, _> = self.context.spec.services.iter().map(|raw| (&raw.name.value, raw)).collect();
+        let declared: BTreeMap<_, _> = self.context.spec.services.iter().map(|raw| (&raw.name.value, raw)).collect();
         for service in services {
-            let Some(raw) = written.get(&service.name) else { continue };
+            let Some(raw) = declared.get(&service.name) else { continue };
             match raw.run.as_ref().and_then(|run| run.value.once.as_ref()).filter(|at| at.value) {
                 Some(once) => self.check(service, once.span, raw.vip.as_ref(), found),
                 None => refuse_keys_without("run.once", [("vip", raw.vip.as_ref().map(|at| at.span))], found),
@@ -67,7 +67,7 @@ impl<'a> SingletonChecker<'a> {
             ("instance", matches!(&run.program, Program::Unit(unit) if unit.contains('@'))),
             ("needs", matches!(service.place, ServicePlace::Hosts { needs: 2.., .. })),
         ];
-        reasons.into_iter().find_map(|(why, holds)| holds.then_some(why))
+        reasons.into_iter().find_map(|(why, applies)| applies.then_some(why))
     }
 
     fn vip(&mut self, service: &Service, at: &At<String>, found: &mut Findings) -> Option<IpNet> {
@@ -89,10 +89,10 @@ impl<'a> SingletonChecker<'a> {
         if networks::is_reserved(cidr, address) {
             found.add(codes::ADDRESS_RESERVED.at(at.span).arg("address", address).arg("network", cidr));
         }
-        let mut elsewhere = self.context.hosts.iter().filter(|host| {
+        let mut outside_network = self.context.hosts.iter().filter(|host| {
             host.address.is_some_and(|own| !cidr.contains(&own)) && !service_addresses::is_attached(host, cidr)
         });
-        if let Some(host) = elsewhere.find(|host| service.hosts().iter().any(|own| own.as_str() == host.name())) {
+        if let Some(host) = outside_network.find(|host| service.hosts().iter().any(|own| own.as_str() == host.name())) {
             found.add(codes::SERVICE_VIP_ELSEWHERE.at(at.span).arg("vip", address).arg("host", host.name()));
         }
         IpNet::new(address, cidr.prefix_len()).ok()

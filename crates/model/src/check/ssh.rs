@@ -61,7 +61,7 @@ impl Layer {
         }
     }
 
-    /// This layer over a lower one, setting by setting; a bastion counts as one setting.
+    /// Takes the settings that this layer omits from `lower`. A bastion counts as one setting.
     pub(super) fn over(self, lower: &Self) -> Self {
         let lower = lower.clone();
         Self {
@@ -102,7 +102,7 @@ impl Layer {
 
 fn user(at: &At<String>, found: &mut Findings) -> String {
     // useradd refuses these names too, and sudo would read a leading hyphen as an option.
-    let fine = !at.value.is_empty()
+    let is_valid = !at.value.is_empty()
         && at.value.len() <= 256
         && !at.value.starts_with('-')
         && !at
@@ -110,7 +110,7 @@ fn user(at: &At<String>, found: &mut Findings) -> String {
             .chars()
             .map(|c| character::ascii_equivalent(c).unwrap_or(c))
             .any(|c| c.is_control() || c.is_whitespace() || ":/@,;\"'#{".contains(c));
-    if !fine {
+    if !is_valid {
         found.add(codes::BAD_USER.at(at.span));
     }
     at.value.clone()
@@ -129,7 +129,7 @@ fn auth(
     key.or(password)
 }
 
-/// The passphrase of a key, which a login with a password does not have.
+/// Validates a key's passphrase source, which is refused together with password authentication.
 fn passphrase(
     from: Option<&At<raw::SecretSource>>,
     password: Option<&At<raw::SecretSource>>,
@@ -209,8 +209,8 @@ pub(super) fn refuse_password(at: Option<&At<Hidden>>, found: &mut Findings) {
 fn refuse_plaintext(key: &str, at: Option<&At<Hidden>>, found: &mut Findings) {
     let empty = |at: &At<Hidden>| {
         let line = found.text.lines().nth(at.span.line as usize - 1).unwrap_or_default();
-        let behind = line.split_once(&format!("{key}:")).map(|(_, rest)| rest.split(" # ").next().unwrap_or(rest));
-        behind.is_some_and(|rest| ["", "~", "null"].contains(&rest.trim()))
+        let value = line.split_once(&format!("{key}:")).map(|(_, rest)| rest.split(" # ").next().unwrap_or(rest));
+        value.is_some_and(|rest| ["", "~", "null"].contains(&rest.trim()))
     };
     if let Some(at) = at.filter(|at| !empty(at)) {
         found.add(plaintext_problem(key, at.span));

@@ -16,11 +16,11 @@ use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw, reserved};
 
-/// More copies make every write slower and nothing safer.
+/// More replicas would slow down every write without adding safety.
 const MAX_REPLICAS: i64 = 9;
 const DIRECTORY: &str = "/srv/glusterfs";
 const NFS_DIRECTORY: &str = "/srv/nfs";
-/// What a host needs to start, and what Quorate needs to mount anything.
+/// Directories that a host needs to boot, or that Quorate needs before any storage is mounted.
 const RESERVED: [&str; 14] = [
     "/bin",
     "/boot",
@@ -51,9 +51,9 @@ pub(super) fn check(
     let raw = &at.value;
     let kinds =
         [("glusterfs", raw.glusterfs.is_some()), ("nfs", raw.nfs.is_some()), ("external", raw.external.is_some())];
-    let given: Vec<&str> = kinds.into_iter().filter_map(|(key, there)| there.then_some(key)).collect();
-    if given.len() > 1 {
-        found.add(codes::STORAGE_KIND_SEVERAL.at(at.span).arg("kinds", given.join(", ")));
+    let configured: Vec<&str> = kinds.into_iter().filter_map(|(key, is_set)| is_set.then_some(key)).collect();
+    if configured.len() > 1 {
+        found.add(codes::STORAGE_KIND_SEVERAL.at(at.span).arg("kinds", configured.join(", ")));
         return None;
     }
     if raw.glusterfs.is_none() && raw.nfs.is_none() && raw.external.as_ref().is_none_or(|at| at.value.export.is_none())
@@ -112,7 +112,7 @@ fn is_option(option: &str) -> bool {
         "rsize" | "wsize" => 1024..=1 << 24,
         _ => return false,
     };
-    // The kernel reads a number with a zero before it as octal.
+    // The kernel reads a number with a leading zero as octal.
     value.parse::<u32>().is_ok_and(|number| range.contains(&number) && number.to_string() == value)
 }
 
@@ -124,16 +124,16 @@ fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
     };
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
     // A NAS administrator can choose any name for a share.
-    let fine = path.starts_with('/') && !path.chars().any(|c| c.is_control() || c.is_whitespace());
-    let mut named = BTreeSet::new();
+    let is_valid = path.starts_with('/') && !path.chars().any(|c| c.is_control() || c.is_whitespace());
+    let mut seen = BTreeSet::new();
     let option = |at: &At<String>| {
         let name = at.value.split('=').next().unwrap_or_default().to_owned();
         let what = if name.ends_with("vers") { "vers" } else { "option" };
-        check_format(what, &at.value, at.span, is_option(&at.value) && named.insert(name), found)
+        check_format(what, &at.value, at.span, is_option(&at.value) && seen.insert(name), found)
     };
     Some(Export {
         options: raw.options.iter().flat_map(|at| &at.value).map(option).collect(),
-        path: check_format("export", path, at.span, fine, found),
+        path: check_format("export", path, at.span, is_valid, found),
         version: fields::parse_keyword("version", raw.version.as_ref(), &NfsVersion::ALL, NfsVersion::word, found),
         mounts: vec![],
     })
@@ -150,7 +150,7 @@ fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[CheckedHost<'_>], found: &mut Fin
         found.add(relate_members(codes::GLUSTERFS_FEW.at(at.span), &members));
         return None;
     }
-    // Of three replicas, two form a quorum without a partitioned third. Two replicas have no such majority.
+    // With three replicas, two keep quorum if the third is partitioned. Two replicas have no such majority.
     let replicas = requested.unwrap_or(if count.is_multiple_of(3) { 3 } else { 2 });
     if !count.is_multiple_of(replicas) {
         let span = at.value.replicas.as_ref().map_or(at.span, |r| r.span);
@@ -190,9 +190,9 @@ fn arbiters(pairs: &[&[&CheckedHost<'_>]], hosts: &[CheckedHost<'_>]) -> Vec<Hos
     free.reverse();
     let choose = |pair: &&[&CheckedHost<'_>]| {
         let shared = |host: &CheckedHost<'_>| pair.iter().map(|other| host.shared_domains(other)).sum::<usize>();
-        let (place, _) =
+        let (index, _) =
             free.iter().enumerate().rev().take(MAX_ARBITER_CANDIDATES).min_by_key(|(_, host)| shared(host))?;
-        Some(free.remove(place).name().into())
+        Some(free.remove(index).name().into())
     };
     pairs.iter().map(choose).collect::<Option<_>>().unwrap_or_default()
 }
@@ -229,10 +229,15 @@ fn directory(at: &At<String>, found: &mut Findings) -> String {
     check_format("directory", path, at.span, is_safe_path(path) && !taken, found)
 }
 
-fn default_mount(hosts: &[CheckedHost<'_>], platform: Option<Platform>, for_pods: bool, otherwise: &[Role]) -> Mount {
+fn default_mount(
+    hosts: &[CheckedHost<'_>],
+    platform: Option<Platform>,
+    for_pods: bool,
+    default_roles: &[Role],
+) -> Mount {
     let (path, roles): (_, &[Role]) = match platform.map(|platform| platform.kind) {
         Some(PlatformKind::Rainbond) => ("/grdata", &[Role::Control, Role::Compute]),
-        _ => ("/shared", otherwise),
+        _ => ("/shared", default_roles),
     };
     let nodes = if for_pods { Kubernetes::node_roles(platform) } else { vec![] };
     Mount {
@@ -259,15 +264,15 @@ fn mounts(
         }
         let roles: Vec<_> = raw.roles.iter().flat_map(|at| &at.value).map(|at| hosts::role(at, found)).collect();
         let Some(roles) = roles.into_iter().collect::<Option<Vec<_>>>() else { continue };
-        let here: Vec<_> = hosts.iter().filter(|host| raw.roles.is_none() || host.has_any(&roles)).collect();
-        if here.is_empty() {
+        let mounting_hosts: Vec<_> = hosts.iter().filter(|host| raw.roles.is_none() || host.has_any(&roles)).collect();
+        if mounting_hosts.is_empty() {
             found.add(codes::MOUNT_NOWHERE.at(raw.roles.as_ref().map_or(raw.path.span, |at| at.span)));
         }
-        if let Some((host, other)) = here.iter().find_map(|host| taken.get_key_value(host.name())) {
+        if let Some((host, other)) = mounting_hosts.iter().find_map(|host| taken.get_key_value(host.name())) {
             found.add(codes::MOUNT_TWICE.at(raw.path.span).arg("host", host).arg("other", other));
         }
-        taken.extend(here.iter().map(|host| (host.name(), path.clone())));
-        mounts.push(Mount { path, hosts: names_of(here.into_iter()) });
+        taken.extend(mounting_hosts.iter().map(|host| (host.name(), path.clone())));
+        mounts.push(Mount { path, hosts: names_of(mounting_hosts.into_iter()) });
     }
     mounts
 }
@@ -285,25 +290,25 @@ pub(super) fn check_dependent_services(
     for service in services {
         // The singleton check reports a singleton service without GlusterFS.
         let is_reported_elsewhere = service.is_singleton() && !matches!(storage, Some(Storage::Glusterfs(_)));
-        let lacking = service.hosts().iter().find(|host| !mounted.contains(host)).cloned();
+        let unmounted = service.hosts().iter().find(|host| !mounted.contains(host)).cloned();
         let Some(run) = &mut service.run else { continue };
         if let Program::Image { volumes, .. } = &run.program {
             let shared = |path: &str| mounts.iter().any(|mount| Path::new(path).starts_with(&mount.path));
             run.storage |= volumes.iter().filter_map(|volume| volume.split(':').next()).any(shared);
         }
-        let written = || raw.iter().find(|raw| raw.name.value == service.name);
+        let declared = || raw.iter().find(|raw| raw.name.value == service.name);
         if let Some((host, raw)) =
-            lacking.filter(|_| run.storage && !is_reported_elsewhere).and_then(|host| Some((host, written()?)))
+            unmounted.filter(|_| run.storage && !is_reported_elsewhere).and_then(|host| Some((host, declared()?)))
         {
             found.add(codes::SERVICE_UNMOUNTED.at(raw.name.span).arg("service", &service.name).arg("host", host));
         }
     }
 }
 
-/// The hosts with the role storage; `None` where the roles could not be read.
+/// The hosts with the role `storage`. `None` if any host has invalid roles.
 fn members<'h, 'a>(hosts: &'h [CheckedHost<'a>]) -> Option<Vec<&'h CheckedHost<'a>>> {
-    let clear = !hosts.iter().any(|h| h.roles_unclear);
-    clear.then(|| hosts.iter().filter(|h| h.roles.contains(&Role::Storage)).collect())
+    let roles_are_valid = !hosts.iter().any(|h| h.roles_unclear);
+    roles_are_valid.then(|| hosts.iter().filter(|h| h.roles.contains(&Role::Storage)).collect())
 }
 
 fn relate_members(mut finding: Problem, members: &[&CheckedHost<'_>]) -> Problem {

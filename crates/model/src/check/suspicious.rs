@@ -1,5 +1,5 @@
-//! Warnings for input that is valid but probably does not do what its author expects. They name keys and never quote a
-//! value that could be a secret.
+//! Warnings for input that is valid but probably a mistake. They refer to keys, and never quote a value that could be a
+//! secret.
 
 use std::path::Path;
 
@@ -54,7 +54,7 @@ pub(super) fn check(spec: &raw::Spec, found: &mut Findings) {
 }
 
 fn roles(spec: &raw::Spec, found: &mut Findings) {
-    // A platform's installer may provide them itself.
+    // A platform's installer may provide the database and the bootstrap hosts itself.
     let installer = spec.platform.as_ref().is_some_and(|at| at.value.kind.value != "kubernetes");
     let sections = [
         (Role::Storage, spec.storage.is_some()),
@@ -63,8 +63,8 @@ fn roles(spec: &raw::Spec, found: &mut Findings) {
     ];
     for role in sections.into_iter().filter(|(_, present)| !present).map(|(role, _)| role.word()) {
         let assigned = spec.hosts.value.iter().flat_map(|host| &host.roles.value).any(|at| at.value == role);
-        let mut of_services = spec.services.iter().flat_map(|service| service.role.iter().chain(&service.capability));
-        if assigned && !of_services.any(|at| at.value == role) {
+        let mut service_roles = spec.services.iter().flat_map(|service| service.role.iter().chain(&service.capability));
+        if assigned && !service_roles.any(|at| at.value == role) {
             found.warn("role-unused", &[("role", role)]);
         }
     }
@@ -96,9 +96,9 @@ fn route(service: &str, route: &raw::Route, spec: &raw::Spec, found: &mut Findin
 fn run(service: &str, run: &raw::Run, found: &mut Findings) {
     let key = |key: &str| format!("services.{service}.run.{key}");
     let lists = [&run.entrypoint, &run.command, &run.args].into_iter().flatten();
-    let words: Vec<_> = lists.flat_map(|at| at.value.list()).cloned().collect();
-    arguments(&key(if run.image.is_some() { "args" } else { "command" }), &words, found);
-    let texts: Vec<_> = words.iter().map(|word| word.value.as_str()).collect();
+    let argv: Vec<_> = lists.flat_map(|at| at.value.list()).cloned().collect();
+    arguments(&key(if run.image.is_some() { "args" } else { "command" }), &argv, found);
+    let texts: Vec<_> = argv.iter().map(|arg| arg.value.as_str()).collect();
     if run.image.is_some() && texts.windows(2).any(is_runtime_option) {
         found.warn("runtime-option", &[("key", &key("args"))]);
     }
@@ -137,48 +137,49 @@ fn run(service: &str, run: &raw::Run, found: &mut Findings) {
     }
 }
 
-fn health_command(key: &str, words: &[At<String>], found: &mut Findings) {
-    if words.first().is_some_and(|program| program.value.contains(char::is_whitespace)) {
+fn health_command(key: &str, args: &[At<String>], found: &mut Findings) {
+    if args.first().is_some_and(|program| program.value.contains(char::is_whitespace)) {
         found.warn("one-word", &[("key", key)]);
     }
-    if words.iter().any(|word| word.value.split("{{").skip(1).any(crate::template::starts_with_variable)) {
+    if args.iter().any(|arg| arg.value.split("{{").skip(1).any(crate::template::starts_with_variable)) {
         found.warn("health-variable", &[("key", key)]);
     }
-    arguments(key, words, found);
+    arguments(key, args, found);
 }
 
 fn base_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-fn arguments(key: &str, words: &[At<String>], found: &mut Findings) {
-    let texts: Vec<_> = words.iter().map(|word| word.value.as_str()).collect();
-    let takes_script = |word: &&str| word.starts_with('-') && !word.starts_with("--") && word.ends_with('c');
-    let shell = texts.iter().position(|word| SHELLS.contains(&base_name(word)));
+fn arguments(key: &str, args: &[At<String>], found: &mut Findings) {
+    let texts: Vec<_> = args.iter().map(|arg| arg.value.as_str()).collect();
+    let takes_script = |arg: &&str| arg.starts_with('-') && !arg.starts_with("--") && arg.ends_with('c');
+    let shell = texts.iter().position(|arg| SHELLS.contains(&base_name(arg)));
     let script = shell.and_then(|shell| Some(shell + texts[shell..].iter().position(takes_script)? + 1));
     let mut kinds = Vec::new();
-    for (place, word) in texts.iter().copied().enumerate() {
-        let next = texts.get(place + 1).copied();
-        if script == Some(place) {
-            kinds.extend((next.is_some() && !word.contains('$')).then_some("script-split"));
+    for (index, arg) in texts.iter().copied().enumerate() {
+        let next = texts.get(index + 1).copied();
+        if script == Some(index) {
+            kinds.extend((next.is_some() && !arg.contains('$')).then_some("script-split"));
             continue;
         }
-        let (name, value) = word.split_once('=').unwrap_or((word, next.unwrap_or_default()));
+        let (name, value) = arg.split_once('=').unwrap_or((arg, next.unwrap_or_default()));
         let is_option = name.starts_with('-');
         kinds.extend(
-            uninterpreted_syntax(word).or_else(|| uninterpreted_syntax(word.split_once('=').filter(|_| is_option)?.1)),
+            uninterpreted_syntax(arg).or_else(|| uninterpreted_syntax(arg.split_once('=').filter(|_| is_option)?.1)),
         );
-        // A word split from a command string has an empty span. An operator there was quoted on purpose.
-        let operator = is_shell_operator(word) && words[place].span.len > 0;
-        kinds.extend((operator || (word.starts_with('/') && word.contains("*."))).then_some("shell"));
+        // An argument split from a command string has an empty span. An operator there was quoted on purpose.
+        let operator = is_shell_operator(arg) && args[index].span.len > 0;
+        kinds.extend((operator || (arg.starts_with('/') && arg.contains("*."))).then_some("shell"));
         let spaced = name.split("{{").next().is_some_and(|name| name.contains(' '));
         kinds.extend((is_option && spaced).then_some("one-word"));
-        kinds.extend((has_url_password(word) || (is_option && is_plain_secret(name, value))).then_some("plain-secret"));
+        kinds.extend((has_url_password(arg) || (is_option && is_plain_secret(name, value))).then_some("plain-secret"));
     }
     // In `[/bin/a, --peers=b,c]` the second comma was meant as part of the value.
     let gap = |pair: &[At<String>]| found.text.get(pair[0].span.offset + pair[0].span.len..pair[1].span.offset);
-    let cut = |pair: &[At<String>]| gap(pair) == Some(",") && found.written(pair[1].span) == pair[1].value;
-    if words.windows(2).any(|pair| gap(pair) == Some(", ")) && words.windows(2).any(cut) {
+    let is_split_at_comma =
+        |pair: &[At<String>]| gap(pair) == Some(",") && found.written(pair[1].span) == pair[1].value;
+    if args.windows(2).any(|pair| gap(pair) == Some(", ")) && args.windows(2).any(is_split_at_comma) {
         kinds.push("comma");
     }
     kinds.sort_unstable();
@@ -202,13 +203,13 @@ fn is_runtime_option(pair: &[&str]) -> bool {
     }
 }
 
-fn detaches(words: &[&str]) -> bool {
-    let program = words.first().map_or("", |path| base_name(path));
-    let has = |options: &[&str]| words.iter().any(|word| options.contains(word));
+fn detaches(args: &[&str]) -> bool {
+    let program = args.first().map_or("", |path| base_name(path));
+    let has = |options: &[&str]| args.iter().any(|arg| options.contains(arg));
     match program {
         "docker" | "podman" | "docker-compose" => has(&["-d", "--detach", "-itd", "-dit"]),
         "systemctl" | "service" => true,
-        _ => words.last().is_some_and(|last| last.trim_end().ends_with(" &")) || has(&["--daemon", "--fork"]),
+        _ => args.last().is_some_and(|last| last.trim_end().ends_with(" &")) || has(&["--daemon", "--fork"]),
     }
 }
 
@@ -222,10 +223,10 @@ fn is_variable_name(name: &str) -> bool {
 fn uninterpreted_syntax(text: &str) -> Option<&'static str> {
     let expands = |rest: &str| {
         let name = rest.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').next().unwrap_or_default();
-        let whole = text.len() == name.len() + 1 && name.starts_with(char::is_alphabetic);
-        rest.starts_with(['{', '(']) || is_variable_name(name) || whole
+        let is_whole_text = text.len() == name.len() + 1 && name.starts_with(char::is_alphabetic);
+        rest.starts_with(['{', '(']) || is_variable_name(name) || is_whole_text
     };
-    let enclosed = |sign: char| text.starts_with(sign) && text.ends_with(sign) && text.matches(sign).count() == 2;
+    let enclosed = |quote: char| text.starts_with(quote) && text.ends_with(quote) && text.matches(quote).count() == 2;
     if text.contains('\n') {
         // A script for some interpreter.
         None
@@ -247,11 +248,11 @@ fn has_single_braces(text: &str) -> bool {
 
 fn is_plain_secret(name: &str, value: &str) -> bool {
     let name = name.to_ascii_uppercase().replace(['-', '.'], "_");
-    let switch =
+    let is_boolean =
         ["", "0", "1", "true", "false", "yes", "no", "on", "off"].contains(&value.to_ascii_lowercase().as_str());
     let upstream = name.ends_with("PROXY_PASS") && value.contains("://");
     let indirect = upstream || value.contains("{{") || value.starts_with(['/', '$', '-']);
-    has_url_password(value) || (SECRET_NAMES.iter().any(|ending| name.ends_with(ending)) && !switch && !indirect)
+    has_url_password(value) || (SECRET_NAMES.iter().any(|suffix| name.ends_with(suffix)) && !is_boolean && !indirect)
 }
 
 fn has_url_password(text: &str) -> bool {

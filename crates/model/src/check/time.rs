@@ -16,12 +16,12 @@ pub(super) fn check(raw: &raw::Time, file: &raw::File, found: &mut Findings) -> 
         let server = at.value.trim().trim_end_matches('.').to_ascii_lowercase();
         let address = server.parse::<IpAddr>().ok();
         let hosts = spec.hosts.value.iter().flat_map(|host| [&host.name, &host.address]);
-        let mut own = hosts.chain(spec.endpoints.iter().flat_map(|endpoint| &endpoint.vip));
-        // A mistyped address would pass for a name.
+        let mut cluster_names = hosts.chain(spec.endpoints.iter().flat_map(|endpoint| &endpoint.vip));
+        // A mistyped address would otherwise be accepted as a DNS name.
         let is_name = names::is_dns_name(&server) && server.contains(|c: char| c.is_ascii_alphabetic());
         if address.is_some_and(|a| a.is_loopback() || a.is_unspecified())
             || names::is_local(&server)
-            || own.any(|own| own.value == server || server == format!("{}.{cluster}", own.value))
+            || cluster_names.any(|it| it.value == server || server == format!("{}.{cluster}", it.value))
         {
             found.add(codes::TIME_SERVER_INSIDE.at(at.span).arg("server", &at.value));
         } else if address.is_none() && (!is_name || WORDS.contains(&server.as_str())) {

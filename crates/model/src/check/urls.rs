@@ -16,8 +16,8 @@ pub(super) fn redact_credentials(value: &str) -> String {
 
 /// A proxy URL must not contain a password, because every user on a node can read it.
 pub(super) fn is_proxy(text: &str) -> bool {
-    let place = text.strip_prefix("http://").and_then(|rest| rest.split_once(':'));
-    place.is_some_and(|(host, port)| is_host(host) && port.parse::<std::num::NonZeroU16>().is_ok())
+    let host_and_port = text.strip_prefix("http://").and_then(|rest| rest.split_once(':'));
+    host_and_port.is_some_and(|(host, port)| is_host(host) && port.parse::<std::num::NonZeroU16>().is_ok())
 }
 
 pub(super) fn is_repository(text: &str) -> bool {

@@ -87,7 +87,7 @@ pub(super) fn require_managed_database(span: Span, spec: &raw::Spec, found: &mut
 
 pub(super) fn refuse_host_address(address: IpAddr, span: Span, hosts: &[CheckedHost<'_>], found: &mut Findings) {
     for host in hosts {
-        let place = if host.address == Some(address) {
+        let host_span = if host.address == Some(address) {
             host.raw.address.span
         } else if host.external == Some(address) {
             host.raw.external_address.as_ref().map_or(host.raw.name.span, |a| a.span)
@@ -96,7 +96,7 @@ pub(super) fn refuse_host_address(address: IpAddr, span: Span, hosts: &[CheckedH
         } else {
             continue;
         };
-        let finding = codes::VIP_IS_HOST.at(span).related(place, host.name());
+        let finding = codes::VIP_IS_HOST.at(span).related(host_span, host.name());
         found.add(finding.arg("vip", address).arg("host", host.name()));
     }
 }
@@ -182,7 +182,7 @@ fn candidates(
     found: &mut Findings,
 ) -> Vec<HostName> {
     let chosen = match &raw.candidates {
-        Some(named) => named_candidates(raw, roles, named, hosts, found),
+        Some(listed) => named_candidates(raw, roles, listed, hosts, found),
         None => default_candidates(raw, roles, hosts, found),
     };
     for (host, span) in &chosen {
@@ -204,17 +204,17 @@ fn candidates(
 fn named_candidates<'h, 'a>(
     raw: &raw::Endpoint,
     roles: &[Role],
-    named: &At<Vec<At<String>>>,
+    listed: &At<Vec<At<String>>>,
     hosts: &'h [CheckedHost<'a>],
     found: &mut Findings,
 ) -> Vec<(&'h CheckedHost<'a>, Span)> {
-    if named.value.is_empty() {
-        found.add(codes::CANDIDATES_MISSING.at(named.span).arg("endpoint", &raw.name.value));
+    if listed.value.is_empty() {
+        found.add(codes::CANDIDATES_MISSING.at(listed.span).arg("endpoint", &raw.name.value));
     }
     let mut chosen = Vec::new();
     let by_name: BTreeMap<&str, &CheckedHost<'_>> = hosts.iter().map(|h| (h.name(), h)).collect();
     let mut seen = BTreeSet::new();
-    for at in &named.value {
+    for at in &listed.value {
         if !seen.insert(at.value.as_str()) {
             let finding = codes::DUPLICATE_CANDIDATE.at(at.span).arg("name", &at.value);
             found.add(finding.arg("endpoint", &raw.name.value));
@@ -249,9 +249,9 @@ fn default_candidates<'h, 'a>(
     }
     // Use the first role that any host has.
     for role in roles {
-        let with: Vec<_> = hosts.iter().filter(|h| h.roles.contains(role)).map(|h| (h, raw.name.span)).collect();
-        if !with.is_empty() {
-            return with;
+        let matching: Vec<_> = hosts.iter().filter(|h| h.roles.contains(role)).map(|h| (h, raw.name.span)).collect();
+        if !matching.is_empty() {
+            return matching;
         }
     }
     // The check of the database mode reports missing database hosts.
@@ -262,7 +262,7 @@ fn default_candidates<'h, 'a>(
     Vec::new()
 }
 
-/// The VRIDs that the file names and those that an installer will take, each checked against the others.
+/// The VRIDs that the cluster file sets or that a platform's installer will use. Reports duplicates.
 fn explicit_vrids(spec: &raw::Spec, found: &mut Findings) -> BTreeSet<u8> {
     let mut first: BTreeMap<u8, (&raw::Endpoint, Span)> = BTreeMap::new();
     for raw in spec.endpoints.iter().filter(|raw| raw.vrid.is_none()) {

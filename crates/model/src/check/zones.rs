@@ -35,7 +35,7 @@ fn is_rule(name: &str) -> bool {
     name.starts_with('<') || (name.len() - offset.len() >= 3 && numeric)
 }
 
-/// Warns of a value for `TZ` that selects another zone than it seems to.
+/// Warns about a `TZ` value that is unknown, or whose offset has the opposite sign to the intended one.
 pub(super) fn check_service_zone(name: &str, key: &str, found: &mut Findings) {
     let name = name.trim_start_matches(':').trim_start_matches("posix/");
     if let Some(actual) = reversed_offset(name) {

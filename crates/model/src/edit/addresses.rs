@@ -7,8 +7,8 @@ use crate::typos::source::Source;
 use crate::yaml::At;
 use crate::{raw, yaml};
 
-/// The file in which a host has these addresses. An empty list and `None` leave the respective key as it is. Returns `None`
-/// if the file must be edited manually, as when the number of existing service addresses changes.
+/// Sets a host's addresses. An empty list or `None` leaves that key unchanged. Returns `None` if the file must be
+/// edited manually, for example if the number of existing service addresses changes.
 pub fn with_addresses(text: &str, name: &str, service: &[IpAddr], external: Option<IpAddr>) -> Option<String> {
     if service.is_empty() && external.is_none() {
         return Some(text.to_owned());
@@ -42,7 +42,7 @@ pub fn with_addresses(text: &str, name: &str, service: &[IpAddr], external: Opti
     has_hosts(&text, expected.iter().map(|(name, _)| name)).then_some(text)
 }
 
-/// Where a key can follow the value in this range, and the text that must precede the key.
+/// The offset at which a new key can be inserted after `value`, and the separator that must precede the key.
 pub(super) fn insertion_after(text: &str, value: std::ops::Range<usize>) -> Option<(usize, String)> {
     let start = text.get(..value.start)?.rfind('\n').map_or(0, |end| end + 1);
     let end = text.get(value.start..)?.find('\n').map_or(text.len(), |end| value.start + end);

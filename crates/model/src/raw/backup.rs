@@ -1,4 +1,4 @@
-//! The backup settings of the database and the shared files, as they are written.
+//! The backup settings of the database and the shared files.
 
 use schemars::JsonSchema;
 use serde::de::{Error, MapAccess, Unexpected, Visitor, value::MapAccessDeserializer};
@@ -70,8 +70,8 @@ impl<'de> Visitor<'de> for FilesVisitor {
         f.write_str("a boolean")
     }
 
-    fn visit_bool<E>(self, wanted: bool) -> Result<FilesBackup, E> {
-        Ok(FilesBackup::Beside(wanted))
+    fn visit_bool<E>(self, enabled: bool) -> Result<FilesBackup, E> {
+        Ok(FilesBackup::Beside(enabled))
     }
 
     /// Accepts a quoted boolean, like every other boolean key.

@@ -1,4 +1,4 @@
-//! The web console, as it is written.
+//! The `console` section of the cluster file.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer};

@@ -1,4 +1,4 @@
-//! The settings of the Kubernetes control plane, as they are written.
+//! The settings of the Kubernetes control plane in the cluster file.
 
 use std::collections::BTreeMap;
 

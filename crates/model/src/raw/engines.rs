@@ -53,7 +53,7 @@ impl<'de> Visitor<'de> for EnginesVisitor {
     }
 }
 
-/// Reads one path, or a list of them that is not empty.
+/// Deserializes one path, or a non-empty list of paths.
 pub fn one_or_more<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
     deserializer.deserialize_any(PathsVisitor)
 }

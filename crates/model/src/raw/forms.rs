@@ -1,5 +1,5 @@
-//! Values that have several spellings. They are read by visitors, because an untagged enum loses positions and rewrites
-//! scalars such as `1.10`.
+//! Values with a short and a long syntax. They are read by visitors, because an untagged enum loses positions and
+//! rewrites scalars such as `1.10`.
 
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
@@ -116,7 +116,7 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for FormVisitor<Entries<T>> {
 #[derive(Debug)]
 pub(crate) struct FileEntry {
     pub value: At<FileValue>,
-    /// Where the value is written, which for an alias is its anchor.
+    /// The position of the value's text. For an alias, this is its anchor.
     pub defined: Span,
 }
 

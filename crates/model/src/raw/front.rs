@@ -1,4 +1,4 @@
-//! TLS and directors of an endpoint, as they are written.
+//! The `tls` and `lvs` keys of an endpoint.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The `platform.install` key, as it is written.
+//! The `platform.install` section of the cluster file.
 
 use std::collections::BTreeMap;
 

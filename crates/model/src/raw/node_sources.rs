@@ -1,4 +1,4 @@
-//! Where Kubernetes nodes get their runtime and their images, as it is written.
+//! The sources of the container runtime and the images of Kubernetes nodes.
 
 use schemars::JsonSchema;
 use serde::Deserialize;

@@ -1,4 +1,4 @@
-//! Notifications, as they are written.
+//! The `notify` section of the cluster file.
 
 use schemars::JsonSchema;
 use serde::Deserialize;

@@ -1,4 +1,4 @@
-//! The platform and availability, as they are written.
+//! The `platform` and `availability` sections of the cluster file.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The bootstrap pair, as it is written.
+//! The `bootstrap` section of the cluster file.
 
 use schemars::JsonSchema;
 use serde::Deserialize;

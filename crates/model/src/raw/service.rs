@@ -1,4 +1,4 @@
-//! Services, as they are written.
+//! The `services` section of the cluster file.
 
 use std::collections::BTreeMap;
 

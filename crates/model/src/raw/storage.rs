@@ -1,4 +1,4 @@
-//! Shared storage, as it is written.
+//! The `storage` section of the cluster file.
 
 use schemars::JsonSchema;
 use serde::Deserialize;

@@ -18,7 +18,7 @@ use crate::service::Service;
 use crate::storage::{Glusterfs, Storage};
 use crate::time::Time;
 
-/// A whole cluster, as one file describes it.
+/// A validated cluster file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Cluster {
     /// The cluster's name: the operator types it to confirm a `destroy`.
@@ -73,11 +73,11 @@ pub enum FileWarning {
     NoAddress(String),
     /// A key without a value, and its line.
     NoValue(String, u32),
-    /// Valid input that probably does something else than intended. Its text is `misread-<kind>`.
+    /// Valid input that probably does not have the intended effect. Its message is `misread-<kind>`.
     Misread { kind: &'static str, args: Vec<(&'static str, String)> },
 }
 
-/// A host's failure domain that resembles one with a different spelling, and is treated as that one.
+/// A failure domain name that resembles another one, and is treated as the same domain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Respelled {
@@ -109,10 +109,9 @@ pub enum Firewall {
 }
 
 impl Firewall {
-    /// Every choice.
     pub const ALL: [Self; 2] = [Self::Operator, Self::Managed];
 
-    /// The choice as it is written in the file.
+    /// The name in the cluster file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Operator => "operator",
@@ -141,7 +140,7 @@ pub struct Etcd {
 pub const ETCD_PORTS: [u16; 2] = [2379, 2380];
 
 impl Cluster {
-    /// The key that engine images must be signed with, if the file names one.
+    /// The key that engine images must be signed with, if the file sets one.
     pub fn signer(&self) -> Option<&str> {
         match &self.engines {
             Some(Engines::Image { signer, .. }) => signer.as_deref(),
@@ -159,23 +158,22 @@ impl Cluster {
             if groups.iter().any(|(group, _)| kinds.iter().all(|kind| group.contains(kind))) {
                 continue;
             }
-            let mut named = &host.name;
+            let mut example_host = &host.name;
             groups.retain(|(group, host)| {
-                let apart = !group.iter().any(|kind| kinds.contains(kind));
-                if !apart {
+                let is_disjoint = !group.iter().any(|kind| kinds.contains(kind));
+                if !is_disjoint {
                     kinds.extend(group);
-                    named = host;
+                    example_host = host;
                 }
-                apart
+                is_disjoint
             });
             kinds.sort_unstable();
             kinds.dedup();
-            groups.push((kinds, named));
+            groups.push((kinds, example_host));
         }
         if groups.len() > 1 { groups } else { Vec::new() }
     }
 
-    /// The host of that name.
     pub fn host(&self, name: &HostName) -> Option<&Host> {
         self.hosts.iter().find(|h| &h.name == name)
     }
@@ -185,10 +183,10 @@ impl Cluster {
         self.hosts.iter().filter(|h| h.roles.contains(&role)).collect()
     }
 
-    /// Members of etcd: the hosts with the role `etcd`, or the control hosts where none has it.
+    /// Members of etcd: the hosts with the role `etcd`, or the control hosts if none has it.
     pub fn etcd_members(&self) -> Vec<&Host> {
-        let named = self.with_role(Role::Etcd);
-        if named.is_empty() && self.etcd.by == Owner::Quorate { self.with_role(Role::Control) } else { named }
+        let dedicated = self.with_role(Role::Etcd);
+        if dedicated.is_empty() && self.etcd.by == Owner::Quorate { self.with_role(Role::Control) } else { dedicated }
     }
 
     /// Hosts that run a database server.
@@ -206,15 +204,15 @@ impl Cluster {
         self.hosts.iter().find(|other| other.replaces.as_ref() == Some(host))
     }
 
-    /// Whether external clients get certificates of the cluster's CA. Programs may then verify them with its root.
-    /// Browsers must not trust that root, because it has no name constraints.
+    /// Whether external clients are served certificates from the cluster CA. Programs may then verify them with its
+    /// root. Browsers must not trust that root, because it has no name constraints.
     pub fn has_external_ca_clients(&self) -> bool {
         self.bootstrap.is_some()
             || self.console.as_ref().is_some_and(|console| console.tls.is_none())
             || self.endpoints.iter().any(|e| e.tls.as_ref().is_some_and(|tls| tls.files.is_none()))
     }
 
-    /// The host that has a vote in Galera's group and no data.
+    /// The Galera arbitrator, which votes but stores no data.
     pub fn arbitrator(&self) -> Option<&Host> {
         match self.database.as_ref().map(|d| &d.mode) {
             Some(DatabaseMode::Galera(galera)) => self.host(galera.arbitrator.as_ref()?),
@@ -222,7 +220,6 @@ impl Cluster {
         }
     }
 
-    /// The shared storage, where it is GlusterFS.
     pub fn glusterfs(&self) -> Option<&Glusterfs> {
         match &self.storage {
             Some(Storage::Glusterfs(volume)) => Some(volume),
@@ -242,12 +239,11 @@ impl Cluster {
         Some((address, export.as_ref()?))
     }
 
-    /// The endpoint of that name.
     pub fn endpoint(&self, name: &str) -> Option<&Endpoint> {
         self.endpoints.iter().find(|e| e.name == name)
     }
 
-    /// The VIP endpoints with their names, in file order.
+    /// The endpoints that have a virtual IP, in file order.
     pub fn vips(&self) -> impl Iterator<Item = (&Endpoint, &Vip)> {
         self.endpoints.iter().filter_map(|e| match &e.kind {
             EndpointKind::Vip(v) => Some((e, v)),
@@ -265,7 +261,7 @@ impl Cluster {
         })
     }
 
-    /// Hosts that balance connections to the database by HAProxy: the candidates of [`Self::balanced`].
+    /// The hosts that run HAProxy for the database: the candidates of [`Self::balanced_endpoints`].
     pub fn balancers(&self) -> Vec<&Host> {
         let hosts: BTreeMap<&HostName, &Host> = self.hosts.iter().map(|h| (&h.name, h)).collect();
         let mut seen = BTreeSet::new();
@@ -291,9 +287,9 @@ impl Cluster {
 
 /// The endpoint in front of the gateways, and through them of the platform's control plane.
 pub const PLATFORM: &str = "platform";
-/// The endpoint in front of the control plane, where it has one of its own.
+/// The dedicated endpoint of the control plane, if there is one.
 pub const CONTROL: &str = "control";
-/// The endpoint in front of DCE's bootstrap hosts.
+/// The endpoint in front of the bootstrap hosts.
 pub const BOOTSTRAP: &str = "bootstrap";
 /// Default ports of the `bootstrap` endpoint: images, charts, files.
 pub const BOOTSTRAP_PORTS: [u16; 3] = [443, 8081, 9000];

@@ -21,7 +21,7 @@ pub struct Database {
     /// Server settings in addition to those that Quorate generates.
     #[serde(default)]
     pub settings: BTreeMap<String, String>,
-    /// An IANA name. `None`: the servers keep the zone that they have.
+    /// An IANA name. `None`: the servers keep their current time zone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
 }
@@ -30,7 +30,7 @@ pub struct Database {
 pub enum DatabaseMode {
     /// One MariaDB server on the only host with the role `database`.
     Single,
-    /// A Galera cluster on every host with the role `database`, and perhaps an arbitrator elsewhere.
+    /// A Galera cluster on every host with the role `database`, with an optional arbitrator on another host.
     Galera(Galera),
     /// A primary and one synchronous replica (a third member follows asynchronously), on the two or three hosts with
     /// the role `database`.
@@ -57,11 +57,11 @@ impl DatabaseMode {
 pub struct Galera {
     /// Memory for InnoDB's buffer pool, in MiB.
     pub buffer_pool_mib: u32,
-    /// Write-set cache on disk, in MiB: how much a member may miss and still rejoin without a full copy.
+    /// Write-set cache on disk, in MiB. A member that misses more than this needs a full state transfer (SST).
     pub gcache_mib: u32,
     /// `max_connections` of each server.
     pub max_connections: u32,
-    /// The host that has a vote and no data.
+    /// The host that votes but stores no data.
     #[serde(default)]
     pub arbitrator: Option<HostName>,
 }
@@ -92,10 +92,9 @@ pub enum Timing {
 }
 
 impl Timing {
-    /// Every choice.
     pub const ALL: [Self; 2] = [Self::Safe, Self::Fast];
 
-    /// The choice as it is written in the file.
+    /// The name in the cluster file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Safe => "safe",
@@ -116,10 +115,9 @@ pub enum Durability {
 }
 
 impl Durability {
-    /// Every choice.
     pub const ALL: [Self; 2] = [Self::ReplicaDisk, Self::ReplicaMemory];
 
-    /// The choice as it is written in the file.
+    /// The name in the cluster file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::ReplicaDisk => "replicaDisk",
@@ -127,7 +125,6 @@ impl Durability {
         }
     }
 
-    /// Whether serialized settings omit it.
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
@@ -145,10 +142,9 @@ pub enum OnReplicaLoss {
 }
 
 impl OnReplicaLoss {
-    /// Every choice.
     pub const ALL: [Self; 2] = [Self::Degrade, Self::Block];
 
-    /// The choice as it is written in the file.
+    /// The name in the cluster file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Degrade => "degrade",
@@ -161,13 +157,13 @@ impl OnReplicaLoss {
 pub struct Schema {
     pub name: String,
     pub charset: Charset,
-    /// `None`: the server's own choice for the character set.
+    /// `None`: the server's default for the character set.
     pub collation: Option<String>,
     /// Whether the file sets a character set or collation. If so, both are enforced; otherwise the application may
     /// change them.
     #[serde(default)]
     pub held: bool,
-    /// The account that owns it; may do everything inside the schema and nothing outside.
+    /// The owner account, which has all privileges on this schema and no others.
     pub user: String,
     /// `None`: generated once for the cluster.
     pub password_from: Option<SecretSource>,

@@ -14,7 +14,6 @@ use crate::availability::Availability;
 pub struct HostName(pub String);
 
 impl HostName {
-    /// The name as text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -70,7 +69,7 @@ impl Role {
         Self::Bootstrap,
     ];
 
-    /// The role as it is written in the file.
+    /// The name in the cluster file.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Control => "control",
@@ -85,9 +84,8 @@ impl Role {
         }
     }
 
-    /// Inverse of [`Self::word`].
-    pub fn from_word(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|r| r.word() == word)
+    pub fn from_word(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|r| r.word() == name)
     }
 }
 
@@ -96,7 +94,7 @@ pub struct Host {
     pub name: HostName,
     /// The address that the other hosts use; inside one of the networks.
     pub address: IpAddr,
-    /// The address that the operator and clients outside use, where it differs.
+    /// The address that the operator and external clients use, if it differs.
     pub external_address: Option<IpAddr>,
     /// Its addresses on service networks: at most one on each, and none in a network that has any host's `address`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-/// The default SSH key.
 pub const DEFAULT_SSH_KEY: &str = "~/.ssh/id_ed25519";
 
 /// SSH login settings, with all defaults applied.
@@ -23,9 +22,9 @@ pub struct Ssh {
     pub omitted: OmittedLogin,
 }
 
-/// The login settings that the file leaves to the operator's `~/.ssh/config`.
+/// The login settings that the cluster file omits, so that the operator's `~/.ssh/config` can supply them.
 ///
-/// All values are equal: whether a default is spelled out must not make two clusters differ.
+/// All values compare equal, so that writing a default explicitly does not make two clusters differ.
 #[derive(Clone, Debug, Default)]
 pub struct OmittedLogin {
     pub user: bool,

@@ -52,9 +52,9 @@ impl<'a> Causes<'a> {
             return problem.arg("expected", "list");
         }
         // The parser notices a typo on its own line or on the next non-blank one.
-        let near = || lines.non_blank(at).into_iter().chain(lines.previous_non_blank(at));
-        let hyphen = || near().find_map(|line| missing_space(lines, line));
-        let colon = || near().find_map(|line| tight_colon(lines, line));
+        let nearby_lines = || lines.non_blank(at).into_iter().chain(lines.previous_non_blank(at));
+        let hyphen = || nearby_lines().find_map(|line| missing_space(lines, line));
+        let colon = || nearby_lines().find_map(|line| tight_colon(lines, line));
         if problem.code != "yaml-syntax" {
             let indent = self.odd_indent.get_or_init(|| lines.odd_indent(None));
             let placeholder = || placeholder(lines, at);
@@ -64,9 +64,9 @@ impl<'a> Causes<'a> {
         None.or_else(|| lines.odd_indent(Some(at)))
             .or_else(hyphen)
             .or_else(|| placeholder(lines, at))
-            .or_else(|| near().find_map(|line| backslash(lines, line).or_else(|| sign(lines, line))))
-            .or_else(|| near().find_map(|line| odd_character(lines, line)))
-            .or_else(|| near().find_map(|line| open_quote(lines, line)))
+            .or_else(|| nearby_lines().find_map(|line| backslash(lines, line).or_else(|| sign(lines, line))))
+            .or_else(|| nearby_lines().find_map(|line| odd_character(lines, line)))
+            .or_else(|| nearby_lines().find_map(|line| open_quote(lines, line)))
             .or_else(colon)
             .unwrap_or(problem)
     }
@@ -77,11 +77,11 @@ fn in_value(problem: &Problem, text: &str) -> Option<Problem> {
     let written = text.get(problem.span.offset..problem.span.offset + problem.span.len)?;
     // Trailing commas are often left over when a flow collection is rewritten with one entry per line.
     if !STRUCTURE.contains(&problem.code)
-        && let Some(sign) = written.chars().next_back().filter(|c| matches!(c, ',' | ';'))
+        && let Some(separator) = written.chars().next_back().filter(|c| matches!(c, ',' | ';'))
     {
-        return Some(codes::STRAY_END.at(problem.span).arg("sign", sign));
+        return Some(codes::STRAY_END.at(problem.span).arg("sign", separator));
     }
-    if !STRUCTURE.contains(&problem.code) && PLACEHOLDERS.iter().any(|begins| written.contains(begins)) {
+    if !STRUCTURE.contains(&problem.code) && PLACEHOLDERS.iter().any(|prefix| written.contains(prefix)) {
         return (problem.code != codes::PATH_VARIABLE.id).then(|| codes::PLACEHOLDER.at(problem.span));
     }
     // A word in another script is not a typo, but one foreign letter in an ASCII word is.
@@ -89,30 +89,29 @@ fn in_value(problem: &Problem, text: &str) -> Option<Problem> {
         return None;
     }
     let suggests = problem.args.contains_key("nearest");
-    let odd = |c: char| kind(c).is_some() || (suggests && !c.is_ascii());
+    let is_suspicious = |c: char| kind(c).is_some() || (suggests && !c.is_ascii());
     let c = problem
         .args
         .values()
         .filter(|value| written.contains(value.as_str()))
-        .find_map(|v| v.chars().find(|c| odd(*c)))?;
+        .find_map(|v| v.chars().find(|c| is_suspicious(*c)))?;
     let at = written.find(c).unwrap_or(0);
     let before = yaml::number(written[..at].chars().count());
-    let place = Span { offset: problem.span.offset + at, len: 0, column: problem.span.column + before, ..problem.span };
-    Some(character(c, place))
+    let span = Span { offset: problem.span.offset + at, len: 0, column: problem.span.column + before, ..problem.span };
+    Some(character(c, span))
 }
 
-/// The problem for an unexpected character.
-fn character(c: char, place: Span) -> Problem {
-    let meant = match ascii_equivalent(c) {
+fn character(c: char, span: Span) -> Problem {
+    let suggestion = match ascii_equivalent(c) {
         Some(' ') => "space".to_owned(),
         Some(c) => c.to_string(),
         None => ascii_lookalike(c).map_or_else(|| "none".to_owned(), String::from),
     };
-    let found = codes::ODD_CHARACTER.at(Span { len: c.len_utf8(), ..place });
+    let found = codes::ODD_CHARACTER.at(Span { len: c.len_utf8(), ..span });
     found
         .arg("character", kind(c).unwrap_or("other"))
         .arg("code", format!("U+{:04X}", u32::from(c)))
-        .arg("meant", meant)
+        .arg("meant", suggestion)
 }
 
 /// The lines of a text with their offsets.
@@ -145,8 +144,8 @@ impl<'a> Lines<'a> {
 
     /// The first Git conflict marker.
     fn conflict(&self) -> Option<Problem> {
-        let begins = |(_, line): &(usize, &str)| line.starts_with("<<<<<<< ") || line.starts_with(">>>>>>> ");
-        let at = self.0.iter().position(begins)?;
+        let is_marker = |(_, line): &(usize, &str)| line.starts_with("<<<<<<< ") || line.starts_with(">>>>>>> ");
+        let at = self.0.iter().position(is_marker)?;
         Some(codes::MERGE_CONFLICT.at(Span { len: 7, ..self.span_at(at + 1, 0) }))
     }
 
@@ -176,7 +175,7 @@ impl<'a> Lines<'a> {
 /// An unindented key that belongs under another key. The parser reports it as unknown, or as missing from its parent.
 fn misplaced(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let key = problem.args.get("key")?;
-    let found = |place, under: &str| Some(codes::MISPLACED_KEY.at(place).arg("key", key).arg("under", under));
+    let found = |span, parent_key: &str| Some(codes::MISPLACED_KEY.at(span).arg("key", key).arg("under", parent_key));
     if problem.code == "unknown-key" && problem.span.column == 1 && keys::is_spec_key(key) {
         return found(problem.span, "spec");
     }
@@ -195,9 +194,9 @@ fn misplaced(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
 /// A key right under `spec` that belongs under the database or the platform.
 fn misplaced_under_spec(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let (key, value) = lines.get(problem.span.line as usize)?.split_once(':')?;
-    let among_its_keys = problem.args.get("expected").is_some_and(|known| known.split(", ").any(|it| it == "platform"));
+    let is_under_spec = problem.args.get("expected").is_some_and(|known| known.split(", ").any(|it| it == "platform"));
     let belongs = match key.trim() {
-        "backup" => problem.code == "unknown-key" && among_its_keys,
+        "backup" => problem.code == "unknown-key" && is_under_spec,
         "etcd" => problem.code == "wrong-type" && matches!(value.split_whitespace().next(), Some("shared" | "own")),
         _ => false,
     };
@@ -217,7 +216,7 @@ fn placeholder(lines: &Lines<'_>, number: usize) -> Option<Problem> {
             .find(unquoted)
             .map(|at| codes::UNQUOTED_VARIABLE.at(Span { len: 2, ..lines.span_at(number, at) }));
     }
-    let at = PLACEHOLDERS.iter().filter_map(|begins| line.find(begins)).min()?;
+    let at = PLACEHOLDERS.iter().filter_map(|prefix| line.find(prefix)).min()?;
     Some(codes::PLACEHOLDER.at(Span { len: 2, ..lines.span_at(number, at) }))
 }
 
@@ -230,9 +229,10 @@ fn misaligned(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let non_blank = (first + 1..=lines.0.len()).filter_map(|number| Some((number, lines.get(number)?)));
     let indent = |line: &str| line.len() - line.trim_start().len();
     // Stop at the next list entry or the end of the list, which have their own keys.
-    let own = non_blank.take_while(|(_, line)| indent(line) + 2 > column && !line.trim_start().starts_with("- "));
+    let entry_lines =
+        non_blank.take_while(|(_, line)| indent(line) + 2 > column && !line.trim_start().starts_with("- "));
     let is_key = |line: &str| line.trim_start().strip_prefix(key.as_str()).is_some_and(|rest| rest.starts_with(':'));
-    let (number, line) = own.into_iter().find(|(_, line)| is_key(line))?;
+    let (number, line) = entry_lines.into_iter().find(|(_, line)| is_key(line))?;
     let at = indent(line);
     (at != column)
         .then(|| codes::YAML_SYNTAX.at(Span { len: key.len(), ..lines.span_at(number, at) }).arg("detail", "indent"))
@@ -265,8 +265,8 @@ fn tight_colon(lines: &Lines<'_>, number: usize) -> Option<Problem> {
         let rest = entry.trim_start_matches(|c: char| c.is_ascii_alphanumeric());
         let value = rest.strip_prefix(':').filter(|_| rest.len() < entry.len());
         if value.is_some_and(|value| value.starts_with(char::is_alphanumeric)) {
-            let place = Span { len: 1, ..lines.span_at(number, line.len() - rest.len()) };
-            return Some(codes::YAML_SYNTAX.at(place).arg("detail", "colon"));
+            let span = Span { len: 1, ..lines.span_at(number, line.len() - rest.len()) };
+            return Some(codes::YAML_SYNTAX.at(span).arg("detail", "colon"));
         }
     }
     None
@@ -280,8 +280,8 @@ fn open_quote(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     line.match_indices(": ").find_map(|(colon, _)| {
         let value = line[colon + 2..].trim_start();
         let quote = value.chars().next().filter(|c| matches!(c, '"' | '\''))?;
-        let place = Span { len: 1, ..lines.span_at(number, line.len() - value.len()) };
-        (line.matches(quote).count() == 1).then(|| codes::YAML_SYNTAX.at(place).arg("detail", "quote-open"))
+        let span = Span { len: 1, ..lines.span_at(number, line.len() - value.len()) };
+        (line.matches(quote).count() == 1).then(|| codes::YAML_SYNTAX.at(span).arg("detail", "quote-open"))
     })
 }
 
@@ -296,14 +296,14 @@ fn backslash(lines: &Lines<'_>, number: usize) -> Option<Problem> {
             '\\' if quoted => {
                 let digits =
                     |count: usize| line[at + 2..].chars().take(count).filter(char::is_ascii_hexdigit).count() == count;
-                let fine = match chars.next().map(|(_, c)| c) {
+                let is_valid_escape = match chars.next().map(|(_, c)| c) {
                     Some('x') => digits(2),
                     Some('u') => digits(4),
                     Some('U') => digits(8),
                     Some(c) => "0abt\tnvfre \"/\\N_LP".contains(c),
                     None => true,
                 };
-                if !fine {
+                if !is_valid_escape {
                     return Some(codes::YAML_BACKSLASH.at(Span { len: 1, ..lines.span_at(number, at) }));
                 }
             }
@@ -328,11 +328,11 @@ fn sign(lines: &Lines<'_>, number: usize) -> Option<Problem> {
 fn odd_character(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let line = lines.get(number)?;
     let mut before = ' ';
-    // After a Chinese character, it is part of the text.
+    // Full-width punctuation after a non-ASCII character is not a typo.
     let (at, c) = line.char_indices().find(|(_, c)| {
-        let odd = kind(*c).is_some() && ascii_equivalent(before).is_some();
+        let is_suspicious = kind(*c).is_some() && ascii_equivalent(before).is_some();
         before = *c;
-        odd
+        is_suspicious
     })?;
     Some(character(c, lines.span_at(number, at)))
 }

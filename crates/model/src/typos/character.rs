@@ -46,9 +46,9 @@ pub(crate) fn ascii_equivalent(c: char) -> Option<char> {
 
 /// The ASCII letter that a Greek or Cyrillic one looks like.
 pub(crate) fn ascii_lookalike(c: char) -> Option<char> {
-    let mut outline = skeleton(c.encode_utf8(&mut [0; 4])).collect::<Vec<_>>();
-    let alike = outline.pop().filter(|like| outline.is_empty() && like.is_ascii_alphabetic());
-    alike.filter(|_| matches!(c, '\u{370}'..='\u{52f}'))
+    let mut confusable = skeleton(c.encode_utf8(&mut [0; 4])).collect::<Vec<_>>();
+    let letter = confusable.pop().filter(|it| confusable.is_empty() && it.is_ascii_alphabetic());
+    letter.filter(|_| matches!(c, '\u{370}'..='\u{52f}'))
 }
 
 /// The message keyword for a character that is easily mistaken for another one.
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn wide_and_curly_characters_have_a_plain_one() {
+    fn full_width_characters_and_curly_quotes_map_to_ascii() {
         let plain: String = "：，－＂ａＺ９～／。“”‘–　".chars().filter_map(ascii_equivalent).collect();
         assert_eq!(plain, ":,-\"aZ9~/.\"\"'- ");
         assert_eq!("机柜é".chars().filter_map(ascii_equivalent).count(), 0);

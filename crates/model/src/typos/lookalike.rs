@@ -16,14 +16,14 @@ pub(crate) fn spellings<'a>(names: impl IntoIterator<Item = &'a str>) -> BTreeMa
     }
     let mut spellings = BTreeMap::new();
     for group in groups.groups {
-        let most = group.iter().map(|(_, count)| *count).max();
-        let counts = group.iter().find(|(_, count)| Some(*count) == most).map_or("", |(name, _)| *name);
-        spellings.extend(group.into_iter().map(|(name, _)| (name, counts)));
+        let max_count = group.iter().map(|(_, count)| *count).max();
+        let canonical = group.iter().find(|(_, count)| Some(*count) == max_count).map_or("", |(name, _)| *name);
+        spellings.extend(group.into_iter().map(|(name, _)| (name, canonical)));
     }
     spellings
 }
 
-/// Names that are alike, each with how often it was written.
+/// Groups of lookalike names, each name with its number of occurrences.
 #[derive(Default)]
 struct Groups<'a> {
     groups: Vec<Vec<(&'a str, usize)>>,
@@ -36,18 +36,19 @@ struct Groups<'a> {
 
 impl<'a> Groups<'a> {
     fn add(&mut self, name: &'a str) {
-        if let Some((group, place)) = self.written.get(name) {
-            self.groups[*group][*place].1 += 1;
+        if let Some((group, index)) = self.written.get(name) {
+            self.groups[*group][*index].1 += 1;
             return;
         }
         let folded = folded(name);
         let group = self.folded.get(&folded).copied().unwrap_or_else(|| {
-            let outlines = skeletons(&folded);
-            let alike = outlines.iter().filter_map(|outline| self.outlines.get(outline)).flatten();
-            let alike = alike.filter(|(other, _)| differ_by_alphabet(other, &folded)).map(|(_, group)| *group).next();
-            let group = alike.unwrap_or(self.groups.len());
-            for outline in outlines {
-                self.outlines.entry(outline).or_default().push((folded.clone(), group));
+            let name_skeletons = skeletons(&folded);
+            let lookalike = name_skeletons.iter().filter_map(|skeleton| self.outlines.get(skeleton)).flatten();
+            let lookalike =
+                lookalike.filter(|(other, _)| differ_by_alphabet(other, &folded)).map(|(_, group)| *group).next();
+            let group = lookalike.unwrap_or(self.groups.len());
+            for skeleton in name_skeletons {
+                self.outlines.entry(skeleton).or_default().push((folded.clone(), group));
             }
             self.folded.insert(folded, group);
             group
@@ -65,25 +66,26 @@ impl<'a> Groups<'a> {
 /// characters, and a trailing comment or entry that became part of the value.
 fn folded(name: &str) -> String {
     let name = with_digits(without_tail(name));
-    let seen = name.chars().filter(|c| !is_invisible(*c)).map(|c| ascii_equivalent(c).unwrap_or(c)).map(simplified);
-    let text = seen.nfkc().collect::<String>().to_lowercase().nfkc().collect::<String>();
+    let visible = name.chars().filter(|c| !is_invisible(*c)).map(|c| ascii_equivalent(c).unwrap_or(c)).map(simplified);
+    let text = visible.nfkc().collect::<String>().to_lowercase().nfkc().collect::<String>();
     let mut folded = String::with_capacity(text.len());
-    let mut parted = false;
+    let mut after_separator = false;
     let mut chars =
         text.trim_matches(|c: char| c.is_whitespace() || ".,;:!?\"'「」『』《》".contains(c)).chars().peekable();
     while let Some(c) = chars.next() {
-        let begins = !folded.chars().next_back().is_some_and(|before| before.is_numeric() || before == '.') || parted;
-        if c == '0' && begins && chars.peek().is_some_and(char::is_ascii_digit) {
+        let starts_number =
+            !folded.chars().next_back().is_some_and(|before| before.is_numeric() || before == '.') || after_separator;
+        if c == '0' && starts_number && chars.peek().is_some_and(char::is_ascii_digit) {
             continue;
         }
         if c.is_whitespace() || matches!(c, '-' | '_') {
-            parted = true;
+            after_separator = true;
             continue;
         }
         // `1-1` differs from `11`, and `a-b` from `ab`. Chinese words need no separator.
-        let needed =
+        let needs_separator =
             |before: char| (before.is_numeric() && c.is_numeric()) || (before.is_lowercase() && c.is_lowercase());
-        if std::mem::take(&mut parted) && folded.chars().next_back().is_some_and(needed) {
+        if std::mem::take(&mut after_separator) && folded.chars().next_back().is_some_and(needs_separator) {
             folded.push(' ');
         }
         folded.push(c);
@@ -91,7 +93,7 @@ fn folded(name: &str) -> String {
     folded
 }
 
-/// The simplified form of the characters that places in a data centre are named with.
+/// The simplified Chinese form of the characters that are common in data centre location names.
 fn simplified(c: char) -> char {
     const TRADITIONAL: &str = "機櫃樓層區號電間東網絡換組單數據災備華園廠棟倉側後邊線館";
     const SIMPLIFIED: &str = "机柜楼层区号电间东网络换组单数据灾备华园厂栋仓侧后边线馆";
@@ -133,11 +135,11 @@ fn skeletons(folded: &str) -> [String; 2] {
 /// Whether names with the same skeleton differ in non-ASCII characters. `l` and `1` also share a skeleton, but in rack
 /// names that difference is intended.
 fn differ_by_alphabet(a: &str, b: &str) -> bool {
-    let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(c, _)| c.len_utf8()).sum::<usize>();
-    let (a, b) = (&a[same..], &b[same..]);
-    let same =
+    let common_len = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(c, _)| c.len_utf8()).sum::<usize>();
+    let (a, b) = (&a[common_len..], &b[common_len..]);
+    let common_len =
         a.chars().rev().zip(b.chars().rev()).take_while(|(a, b)| a == b).map(|(c, _)| c.len_utf8()).sum::<usize>();
-    !a[..a.len() - same].is_ascii() || !b[..b.len() - same].is_ascii()
+    !a[..a.len() - common_len].is_ascii() || !b[..b.len() - common_len].is_ascii()
 }
 
 /// Whether one name is probably a typo of the other, such as `racks` for `rack`. Differences in numbers or in
@@ -148,12 +150,14 @@ pub(crate) fn is_typo(a: &str, b: &str) -> bool {
     let words = |text: &str| {
         text.split(|c: char| !c.is_alphabetic()).filter(|w| !w.is_empty()).map(str::to_owned).collect::<Vec<_>>()
     };
-    let near = |a: &String, b: &String| {
+    let is_similar = |a: &String, b: &String| {
         let letters = a.chars().count().min(b.chars().count());
         a == b || (letters >= 3 && distance(a, b).is_some_and(|d| d <= (letters / 3).min(2)))
     };
     let (words_a, words_b) = (words(&a), words(&b));
-    digits(&a) == digits(&b) && words_a.len() == words_b.len() && words_a.iter().zip(&words_b).all(|(a, b)| near(a, b))
+    digits(&a) == digits(&b)
+        && words_a.len() == words_b.len()
+        && words_a.iter().zip(&words_b).all(|(a, b)| is_similar(a, b))
 }
 
 #[cfg(test)]

@@ -1,9 +1,9 @@
-//! Files of other tools, recognised by the keys that they begin with.
+//! Recognises the configuration files of other tools by their top-level keys.
 
 use crate::problem::{Problem, Span};
 use crate::{codes, yaml};
 
-/// What `apiVersion` holds in files that also describe clusters.
+/// The `apiVersion` values of other cluster tools, each with the tool's name.
 const API_VERSIONS: [(&str, &str); 8] = [
     ("rainbond.io", "Rainbond"),
     ("provision.daocloud.io", "DCE"),
@@ -31,11 +31,11 @@ const KEYS: [(&[&str], &str); 7] = [
 
 /// Reports the tool that the file belongs to, at the key that identifies it.
 pub(crate) fn problem(text: &str) -> Option<Problem> {
-    let is = |tool, place| codes::OTHER_TOOL.at(place).arg("tool", tool);
+    let report = |tool, span| codes::OTHER_TOOL.at(span).arg("tool", tool);
     let mut keys: Vec<(&str, &str, Span)> = Vec::new();
     let mut offset = 0;
     for (number, line) in text.split_inclusive('\n').enumerate() {
-        let place = Span { offset, len: line.trim_end().len(), line: yaml::number(number + 1), column: 1 };
+        let span = Span { offset, len: line.trim_end().len(), line: yaml::number(number + 1), column: 1 };
         offset += line.len();
         let line = line.trim_end();
         if line.is_empty() || line.starts_with(['#', ' ', '\t']) || line == "---" {
@@ -43,41 +43,43 @@ pub(crate) fn problem(text: &str) -> Option<Problem> {
         }
         if keys.is_empty() {
             if line.starts_with('<') {
-                return Some(is("markup", place));
+                return Some(report("markup", span));
             }
             if is_setting(line) && !line.split('=').next().unwrap_or_default().contains(|c: char| c.is_lowercase()) {
-                return Some(is("settings", place));
+                return Some(report("settings", span));
             }
             if is_setting(line) || line.starts_with("[[") {
-                return Some(is("TOML", place));
+                return Some(report("TOML", span));
             }
             if is_section(line) {
                 let toml = text[offset..].lines().find(|line| !line.trim().is_empty()).is_some_and(is_setting);
-                return Some(is(if toml { "TOML" } else { "Ansible" }, place));
+                return Some(report(if toml { "TOML" } else { "Ansible" }, span));
             }
         }
         let Some((key, value)) = line.split_once(':') else { continue };
-        keys.push((key, value, place));
+        keys.push((key, value, span));
     }
-    let at = |wanted: &str| keys.iter().find(|(key, ..)| *key == wanted);
-    let by_version = at("apiVersion").and_then(|(_, value, place)| {
+    let find_key = |wanted: &str| keys.iter().find(|(key, ..)| *key == wanted);
+    let by_version = find_key("apiVersion").and_then(|(_, value, span)| {
         let (_, tool) = API_VERSIONS.iter().find(|(version, _)| value.contains(version))?;
-        Some(is(tool, *place))
+        Some(report(tool, *span))
     });
-    let says = |key, what: &str| at(key).is_some_and(|(_, value, _)| value.to_ascii_lowercase().contains(what));
-    let ours = at("spec").is_some() || says("apiVersion", "quorate") || says("kind", "cluster");
+    let value_contains =
+        |key, needle: &str| find_key(key).is_some_and(|(_, value, _)| value.to_ascii_lowercase().contains(needle));
+    let is_quorate =
+        find_key("spec").is_some() || value_contains("apiVersion", "quorate") || value_contains("kind", "cluster");
     let by_keys = || {
-        let (wanted, tool) = KEYS.iter().find(|(wanted, _)| wanted.iter().all(|key| at(key).is_some()))?;
-        at(wanted[0]).map(|(.., place)| is(tool, *place))
+        let (wanted, tool) = KEYS.iter().find(|(wanted, _)| wanted.iter().all(|key| find_key(key).is_some()))?;
+        find_key(wanted[0]).map(|(.., span)| report(tool, *span))
     };
     let by_kind = || {
-        let (_, value, place) = at("apiVersion")?;
+        let (_, value, span) = find_key("apiVersion")?;
         let version = value.trim();
-        let theirs =
+        let is_kubernetes =
             version == "v1" || version.contains(".k8s.io/") || KUBERNETES.iter().any(|v| version.starts_with(v));
-        (theirs && !says("kind", "cluster")).then(|| is("Kubernetes", *place))
+        (is_kubernetes && !value_contains("kind", "cluster")).then(|| report("Kubernetes", *span))
     };
-    by_version.or_else(|| if ours { None } else { by_keys() }).or_else(by_kind)
+    by_version.or_else(|| if is_quorate { None } else { by_keys() }).or_else(by_kind)
 }
 
 /// A section header such as `[masters]`, as in Ansible's INI inventory and in TOML.
@@ -88,6 +90,6 @@ fn is_section(line: &str) -> bool {
 
 /// `name = "demo"`.
 fn is_setting(line: &str) -> bool {
-    let word = |key: &str| !key.is_empty() && key.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
-    line.split_once('=').is_some_and(|(key, _)| word(key.trim()))
+    let is_key = |key: &str| !key.is_empty() && key.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
+    line.split_once('=').is_some_and(|(key, _)| is_key(key.trim()))
 }

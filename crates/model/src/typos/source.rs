@@ -34,9 +34,9 @@ impl<'a> Source<'a> {
                 line.chars().for_each(|c| normalizer.put(c, Some(c)));
                 continue;
             }
-            let begins = normalizer.text.len();
+            let line_start = normalizer.text.len();
             normalizer.line(line);
-            block = opens_block(&normalizer.text[begins..]);
+            block = opens_block(&normalizer.text[line_start..]);
         }
         for c in text[end..].chars() {
             normalizer.put(c, (c != '\u{1a}').then_some(c));
@@ -46,9 +46,9 @@ impl<'a> Source<'a> {
 
     /// Maps an offset in `text` to the original.
     pub(crate) fn original_offset(&self, at: usize) -> usize {
-        let step = self.steps.partition_point(|(here, _)| *here <= at).checked_sub(1);
-        let (here, there) = step.map_or((0, 0), |step| self.steps[step]);
-        (there + (at - here)).min(self.original.len())
+        let step = self.steps.partition_point(|(normalized, _)| *normalized <= at).checked_sub(1);
+        let (normalized, original) = step.map_or((0, 0), |step| self.steps[step]);
+        (original + (at - normalized)).min(self.original.len())
     }
 
     /// Maps a span in `text` to the original.
@@ -93,8 +93,9 @@ fn without_empty_documents(text: &str) -> Cow<'_, str> {
     }
     let is_blank = |line: &str| line.trim().is_empty() || line.starts_with('#') || line.trim_end() == "...";
     let lines: Vec<&str> = text.lines().collect();
-    let full = lines.split(|line| is_marker(line)).filter(|document| !document.iter().copied().all(is_blank)).count();
-    if full != 1 {
+    let non_empty_count =
+        lines.split(|line| is_marker(line)).filter(|document| !document.iter().copied().all(is_blank)).count();
+    if non_empty_count != 1 {
         return Cow::Borrowed(text);
     }
     let lines = text.split_inclusive('\n');
@@ -103,11 +104,10 @@ fn without_empty_documents(text: &str) -> Cow<'_, str> {
     )
 }
 
-/// The state of the normalisation.
 #[derive(Default)]
 struct Normalizer {
     text: String,
-    /// Bytes of the original that were read.
+    /// The number of bytes consumed from the original.
     read: usize,
     steps: Vec<(usize, usize)>,
     /// The opening quote of the current string, which may span lines.
@@ -122,10 +122,10 @@ struct Normalizer {
 
 impl Normalizer {
     /// Consumes the character `c` and writes its replacement, if any.
-    fn put(&mut self, c: char, meant: Option<char>) {
-        self.text.extend(meant);
+    fn put(&mut self, c: char, replacement: Option<char>) {
+        self.text.extend(replacement);
         self.read += c.len_utf8();
-        if meant.map_or(0, char::len_utf8) != c.len_utf8() {
+        if replacement.map_or(0, char::len_utf8) != c.len_utf8() {
             self.steps.push((self.text.len(), self.read));
         }
     }
@@ -182,16 +182,16 @@ impl Normalizer {
                     line[at..at + length].chars().all(|c| ascii_equivalent(c).is_some() || is_invisible(c)),
                 );
             }
-            let meant = if at < indent { self.in_indent(c) } else { self.replacement(c, (before, next), word.1) };
-            let meant = meant.unwrap_or(c);
-            let spaced = matches!(meant, ':' | ',') && meant != c && !next.is_whitespace();
-            self.put(c, Some(meant));
-            if spaced {
+            let normalized = if at < indent { self.in_indent(c) } else { self.replacement(c, (before, next), word.1) };
+            let normalized = normalized.unwrap_or(c);
+            let needs_space = matches!(normalized, ':' | ',') && normalized != c && !next.is_whitespace();
+            self.put(c, Some(normalized));
+            if needs_space {
                 self.text.push(' ');
                 self.steps.push((self.text.len(), self.read));
             }
-            self.advance(meant, meant != c, if spaced { ' ' } else { next });
-            before = meant;
+            self.advance(normalized, normalized != c, if needs_space { ' ' } else { next });
+            before = normalized;
         }
     }
 
@@ -209,10 +209,10 @@ impl Normalizer {
         if c.is_ascii() {
             return None;
         }
-        let meant = ascii_equivalent(c)?;
+        let ascii = ascii_equivalent(c)?;
         let latin = |c: char| ascii_equivalent(c).is_some();
         let word = |c: char| in_latin_word && ascii_equivalent(c).is_some_and(|c| c.is_ascii_alphanumeric());
-        let sure = match meant {
+        let is_unambiguous = match ascii {
             ' ' => latin(before) || latin(next),
             ':' => self.after_key(),
             ',' => !self.open.is_empty() && latin(before),
@@ -225,7 +225,7 @@ impl Normalizer {
             c if c.is_ascii_alphanumeric() => in_latin_word && latin(before) && latin(next),
             _ => false,
         };
-        sure.then_some(meant)
+        is_unambiguous.then_some(ascii)
     }
 
     /// Whether the current entry so far is an ASCII word, as every key is.
@@ -236,7 +236,7 @@ impl Normalizer {
 
     /// Updates the syntactic state after a character.
     fn advance(&mut self, c: char, wide: bool, next: char) {
-        let ends = next.is_whitespace();
+        let before_space = next.is_whitespace();
         match c {
             '"' | '\'' if self.fresh => (self.quote, self.fresh) = (Some(c), false),
             '[' | '{' if self.fresh => {
@@ -245,8 +245,8 @@ impl Normalizer {
             }
             ']' | '}' if self.open.pop().is_some() => self.fresh = false,
             ',' if !self.open.is_empty() => self.begin_entry(),
-            '-' if self.fresh && self.key.is_some() && ends => self.begin_entry(),
-            ':' if ends => (self.key, self.fresh) = (None, true),
+            '-' if self.fresh && self.key.is_some() && before_space => self.begin_entry(),
+            ':' if before_space => (self.key, self.fresh) = (None, true),
             _ if c.is_whitespace() => {}
             _ => self.fresh = false,
         }
@@ -263,12 +263,12 @@ fn joins(c: char, before: char, next: char) -> bool {
     (joins || is_variation(c)) && ascii_equivalent(before).is_none()
 }
 
-/// The text up to the closing quote, where nothing else of the value follows.
+/// The text up to the closing quote, if that quote ends the value.
 fn quoted(rest: &str) -> Option<&str> {
     let is_quote = |c: char| ascii_equivalent(c).is_some_and(|p| matches!(p, '"' | '\''));
     let end = rest.find(is_quote)?;
-    let behind = rest[end..].chars().skip(1).find(|c| !is_invisible(*c) && !is_odd_space(*c) && *c != ' ');
-    behind
+    let next_char = rest[end..].chars().skip(1).find(|c| !is_invisible(*c) && !is_odd_space(*c) && *c != ' ');
+    next_char
         .is_none_or(|c| matches!(ascii_equivalent(c), Some('\n' | '\r' | ',' | ']' | '}' | ':' | '#')))
         .then_some(&rest[..end])
 }
@@ -279,7 +279,7 @@ mod tests {
 
     #[test]
     fn unambiguous_input_is_normalized() {
-        for (typed, meant) in [
+        for (typed, expected) in [
             ("name: node1\u{200b}\n", "name: node1\n"),
             ("address: \u{200e}10.88.0.11\n", "address: 10.88.0.11\n"),
             ("address:\u{a0}10.88.0.11\u{a0}\n", "address: 10.88.0.11 \n"),
@@ -302,7 +302,7 @@ mod tests {
             ("---\n---\na: 1\n---\n", "#--\n#--\na: 1\n#--\n"),
             ("```yaml\na: 1\n```\n", "#``yaml\na: 1\n#``\n"),
         ] {
-            assert_eq!(Source::new(typed).text, meant, "{typed:?}");
+            assert_eq!(Source::new(typed).text, expected, "{typed:?}");
         }
     }
 

@@ -19,7 +19,7 @@ fn found(changes: &[(&str, &str)]) -> String {
 }
 
 #[test]
-fn a_pair_has_two_hosts_an_endpoint_and_a_signer() {
+fn a_bootstrap_pair_requires_at_most_two_hosts_an_endpoint_and_a_signer() {
     assert_eq!(found(&[]), "");
     assert_eq!(found(&[("13, roles: [", "13, roles: [bootstrap, ")]), "bootstrap-hosts count=3");
     assert_eq!(

@@ -3,7 +3,7 @@
 use crate::refused::{BASE, DATABASE, case, findings};
 
 #[test]
-fn storage() {
+fn invalid_storage_backends_and_replica_counts_are_refused() {
     let with = |storage: &'static str| ("  database: {", storage);
     case(&[with("  storage: {}\n  database: {")], &["14:12 storage-kind-missing empty=none"]);
     case(
@@ -49,39 +49,39 @@ fn the_database_backup_host_needs_a_mount_for_file_backups() {
 
 #[test]
 fn shared_files_are_backed_up_without_a_database_backup() {
-    let place = |more: &str| format!("{{ to: {{ directory: {{ path: /mnt/backup{more} }} }} }}");
-    let made = |text: String| match model::parse(&text) {
+    let destination = |more: &str| format!("{{ to: {{ directory: {{ path: /mnt/backup{more} }} }} }}");
+    let backup_hosts = |text: String| match model::parse(&text) {
         Ok(cluster) => cluster.files_backup_hosts().iter().map(ToString::to_string).collect::<Vec<_>>().join(" "),
         Err(_) => findings(&text).iter().map(|finding| finding.split_once(' ').unwrap().1).collect(),
     };
     let rainbond = |backup: &str| {
         let example = include_str!("../../../../examples/rainbond-5.1-shared.yaml");
-        made(
+        backup_hosts(
             example
                 .replace("glusterfs: { replicas: 2 }", &format!("glusterfs: {{ replicas: 2 }}\n    backup: {backup}")),
         )
     };
     let keys = "accessKeyFrom: { env: A }, secretKeyFrom: { env: S }";
     let store = format!("{{ to: {{ s3: {{ endpoint: 'https://s3.example.com', bucket: files, {keys} }} }} }}");
-    assert_eq!((rainbond(&place("")), rainbond(&store)), ("manage3".into(), "manage1 manage2 manage3".into()));
+    assert_eq!((rainbond(&destination("")), rainbond(&store)), ("manage3".into(), "manage1 manage2 manage3".into()));
     assert_eq!(["no", "'false'", "yes"].map(rainbond), ["", "", "files-backup-place other=none"]);
     assert!(rainbond("daily").starts_with("wrong-type expected=boolean"));
-    assert!(rainbond(&place(", host: compute1")).starts_with("snapshots-host "));
-    assert!(rainbond(&place(", hosst: manage1")).starts_with("unknown-key "));
+    assert!(rainbond(&destination(", host: compute1")).starts_with("snapshots-host "));
+    assert!(rainbond(&destination(", hosst: manage1")).starts_with("unknown-key "));
     for files in ["/grdata", "/srv/glusterfs"] {
-        assert_eq!(rainbond(&place("").replace("/mnt", files)), format!("backup-path path={files}/backup"));
+        assert_eq!(rainbond(&destination("").replace("/mnt", files)), format!("backup-path path={files}/backup"));
     }
 
     let kubernetes = |backup: &str| {
-        let platform = format!("platform: {{ storageClass: shared, backup: {},", place(", host: node2"));
+        let platform = format!("platform: {{ storageClass: shared, backup: {},", destination(", host: node2"));
         let text = model::preset(model::Preset::Kubernetes).replacen("platform: {", &platform, 1);
-        made(format!("{text}  storage: {{ external: {{ address: nas, export: / }}, backup: {backup} }}\n"))
+        backup_hosts(format!("{text}  storage: {{ external: {{ address: nas, export: / }}, backup: {backup} }}\n"))
     };
-    assert_eq!([kubernetes("true"), kubernetes(&place(""))], ["node2", "files-backup-place other=platform"]);
+    assert_eq!([kubernetes("true"), kubernetes(&destination(""))], ["node2", "files-backup-place other=platform"]);
 }
 
 #[test]
-fn a_singleton_needs_fencing_storage_and_an_unused_virtual_ip() {
+fn singletons_and_nfs_exports_require_fencing_storage_and_an_unused_vip() {
     let two = "    - { name: s1, address: 10.88.0.21, roles: [storage] }\n    - { name: s2, address: 10.88.0.22, roles: [storage] }\n";
     let found = |storage: &str, service: &str| {
         let text = BASE.replace("  endpoints:", &format!("{two}  endpoints:"));
@@ -125,7 +125,7 @@ fn a_singleton_needs_fencing_storage_and_an_unused_virtual_ip() {
 }
 
 #[test]
-fn nfs_server_paths() {
+fn invalid_nfs_server_paths_are_refused() {
     let host = "    - { name: s1, address: 10.88.0.21, roles: [storage] }\n  endpoints:";
     for (storage, expected) in [
         ("{ nfs: { directory: /data/, systemDisk: true }, mounts: [{ path: /mnt/files, roles: [control] }] }", ""),
@@ -144,7 +144,7 @@ fn nfs_server_paths() {
 }
 
 #[test]
-fn arbiters_bricks_and_mounts() {
+fn invalid_arbiters_bricks_mounts_and_nfs_options_are_refused() {
     let two = "    - { name: s1, address: 10.88.0.21, roles: [storage] }\n    - { name: s2, address: 10.88.0.22, roles: [storage] }\n";
     let found = |storage: &str| {
         let text = BASE.replace("  endpoints:", &format!("{two}  endpoints:")) + &format!("  storage: {storage}\n");
@@ -190,7 +190,7 @@ fn arbiters_bricks_and_mounts() {
 }
 
 #[test]
-fn platforms() {
+fn platform_kind_version_and_prerequisites_are_checked() {
     let with = |platform: &'static str| ("  database: {", platform);
     case(&[with("  platform: { kind: cloudpods }\n  database: {")], &[]);
     case(
@@ -219,7 +219,7 @@ fn platforms() {
     case(&[none, ("database: { galera: {} }", "platform: { kind: kubernetes }")], &[]);
     let built_in = "platform: { kind: rainbond }\n  services: [{ name: mysql, hosts: [node2], capability: database }]";
     case(&[none, ("database: { galera: {} }", built_in)], &[]);
-    // Requirement R51-7: with several management hosts, a database on only one of them is refused.
+    // With several control hosts, Rainbond 5.1 must not have its database on only one of them (requirement R51-7).
     let old = built_in.replace("rainbond", "rainbond, version: 5.1");
     let alone = "14:21 platform-database-alone kind=rainbond version=5.1";
     case(&[none, ("database: { galera: {} }", &old)], &[alone]);
@@ -231,12 +231,12 @@ fn platforms() {
 }
 
 #[test]
-fn services() {
+fn service_placement_and_capability_are_checked() {
     let services = |entries: &str| format!("  services: [{entries}]\n  database: {{");
-    let judged = |entries: &str, expected: &[&str]| case(&[("  database: {", &services(entries))], expected);
-    judged("{ name: hub, hosts: [node1, node2], needs: 2, capability: artifacts }", &[]);
-    judged("{ name: hub, external: { address: hub.example.com }, capability: artifacts }", &[]);
-    judged(
+    let check = |entries: &str, expected: &[&str]| case(&[("  database: {", &services(entries))], expected);
+    check("{ name: hub, hosts: [node1, node2], needs: 2, capability: artifacts }", &[]);
+    check("{ name: hub, external: { address: hub.example.com }, capability: artifacts }", &[]);
+    check(
         "{ name: Hub, hosts: [nod1, node2, node2], needs: 4, capability: artefacts }",
         &[
             "14:22 bad-name name=Hub what=service",
@@ -246,39 +246,39 @@ fn services() {
             "14:78 unknown-capability capability=artefacts expected=control, coordination, database, reads, ingress, artifacts, storage, export, workloads nearest=artifacts",
         ],
     );
-    judged("{ name: hub, capability: artifacts }", &["14:22 service-place-missing service=hub"]);
-    judged("{ name: hub, hosts: [], capability: artifacts }", &["14:34 service-place-missing service=hub"]);
-    judged(
+    check("{ name: hub, capability: artifacts }", &["14:22 service-place-missing service=hub"]);
+    check("{ name: hub, hosts: [], capability: artifacts }", &["14:34 service-place-missing service=hub"]);
+    check(
         "{ name: hub, hosts: [node1], external: { address: x }, capability: artifacts }",
         &["14:22 service-place-several service=hub"],
     );
-    judged(
+    check(
         "{ name: hub, external: { address: 'x y' }, needs: 1, capability: artifacts }",
         &["14:48 bad-server value=x y", "14:64 needs-without-hosts service=hub"],
     );
-    judged(
+    check(
         "{ name: hub, hosts: [node1], capability: artifacts }, { name: hub, hosts: [node2], capability: storage }",
         &["14:76 duplicate-name line=14 name=hub what=service"],
     );
-    judged("{ name: hub, hosts: [node1] }", &["14:22 missing-key key=capability"]);
+    check("{ name: hub, hosts: [node1] }", &["14:22 missing-key key=capability"]);
 }
 
 #[test]
-fn availabilities() {
-    let of_host = |value: &str| format!("0.12, availability: {value},");
-    let judged = |value: &str, expected: &[&str]| case(&[("0.12,", &of_host(value))], expected);
-    judged("{ mtbfHours: 4380, mttrHours: 0.5 }", &[]);
-    judged(
+fn invalid_mtbf_and_mttr_values_are_refused() {
+    let host_keys = |value: &str| format!("0.12, availability: {value},");
+    let check = |value: &str, expected: &[&str]| case(&[("0.12,", &host_keys(value))], expected);
+    check("{ mtbfHours: 4380, mttrHours: 0.5 }", &[]);
+    check(
         "{ mtbfHours: 0, mttrHours: -1 }",
         &["9:70 bad-hours key=mtbfHours value=0", "9:84 bad-hours key=mttrHours value=-1"],
     );
-    judged(
+    check(
         "{ mtbfHours: .inf, mttrHours: .nan }",
         &["9:70 bad-hours key=mtbfHours value=inf", "9:87 bad-hours key=mttrHours value=NaN"],
     );
-    judged("{ mtbfHours: 4, mttrHours: 4 }", &["9:84 repair-too-long mtbf=4 mttr=4"]);
-    judged("{ mtbfHours: 4 }", &["9:59 missing-key key=mttrHours"]);
-    judged("{ mtbfHours: long, mttrHours: 4 }", &["9:70 wrong-type expected=number meant=none"]);
+    check("{ mtbfHours: 4, mttrHours: 4 }", &["9:84 repair-too-long mtbf=4 mttr=4"]);
+    check("{ mtbfHours: 4 }", &["9:59 missing-key key=mttrHours"]);
+    check("{ mtbfHours: long, mttrHours: 4 }", &["9:70 wrong-type expected=number meant=none"]);
     let for_all = "  availability: { host: { mtbfHours: 1, mttrHours: 2 }, disk: {} }\n  database: {";
     case(
         &[("  database: {", for_all)],

@@ -1,4 +1,4 @@
-//! Input pasted from a Compose file or `docker run` means the same as the file's own keys, or is refused with advice.
+//! Input pasted from a Compose file or `docker run` is equivalent to the native keys, or is refused with a hint.
 
 use crate::refused::{BASE, findings};
 
@@ -9,7 +9,7 @@ pub fn file(keys: &str) -> String {
 }
 
 #[test]
-fn pasted_forms_equal_the_native_ones() {
+fn compose_and_docker_run_syntax_equals_the_native_keys() {
     let http = "health: { http: /up, port: 81 }";
     for (pasted, native) in [
         ("run: { unit: a, env: [A=b=c, B=] }", "run: { unit: a, env: { A: b=c, B: '' } }"),
@@ -57,7 +57,7 @@ fn pasted_forms_equal_the_native_ones() {
 }
 
 #[test]
-fn unclear_forms_are_refused_with_advice() {
+fn unsupported_compose_syntax_is_refused_with_a_hint() {
     for (keys, expected) in [
         ("ports: ['80:81']", "port-mapping inner=81 outer=80"),
         ("ports: ['127.0.0.1:81:81']", "compose-value what=port"),

@@ -3,7 +3,7 @@
 use crate::refused::{BASE, DATABASE, case, findings};
 
 #[test]
-fn databases() {
+fn invalid_database_modes_sizes_and_names_are_refused() {
     case(&[("{ galera: {} }", "{}")], &["14:13 database-mode-missing empty=none"]);
     case(&[("galera: {}", "galera: {}, single: {}")], &["14:13 database-mode-several modes=single, galera"]);
     case(&[("galera: {}", "replication: {}")], &[]);
@@ -71,7 +71,7 @@ fn databases() {
 }
 
 #[test]
-fn settings_of_replication() {
+fn invalid_replication_settings_and_duplicate_server_ids_are_refused() {
     case(
         &[("galera: {}", "replication: { durability: replicaMemry }")],
         &[
@@ -105,11 +105,11 @@ fn settings_of_replication() {
 
 #[test]
 fn reserved_database_settings_are_refused() {
-    let judged = |settings: &str, expected: &[&str]| {
+    let check = |settings: &str, expected: &[&str]| {
         case(&[("galera: {}", &format!("galera: {{}}, settings: {{ {settings} }}"))], expected);
     };
-    judged("slow_query_log: ON, long_query_time: 0.5, binlog_cache_size: 1M, skip-name-resolve: OFF", &[]);
-    judged(
+    check("slow_query_log: ON, long_query_time: 0.5, binlog_cache_size: 1M, skip-name-resolve: OFF", &[]);
+    check(
         "server-id: 1, loose_wsrep_on: OFF, skip_log_bin: 1, read_only: ON, bind_address: '*', max_connections: 9, 'a b': 1, init_connect: 'a # b'",
         &[
             "14:50 setting-reserved name=server-id why=copies",
@@ -132,7 +132,7 @@ fn reserved_database_settings_are_refused() {
 }
 
 #[test]
-fn a_ca_file_and_a_verifying_mode_need_each_other() {
+fn ca_file_and_a_verifying_tls_mode_require_each_other() {
     for (keys, expected) in [
         ("caFile: /ca.pem", ""),
         ("tls: verifyIdentity, caFile: /ca.pem", ""),
@@ -148,13 +148,13 @@ fn a_ca_file_and_a_verifying_mode_need_each_other() {
 }
 
 #[test]
-fn schemas_and_accounts() {
-    let judged = |rest: &str, expected: &[&str]| case(&[("galera: {}", &format!("galera: {{}}, {rest}"))], expected);
-    judged(
+fn invalid_charsets_accounts_and_grants_are_refused() {
+    let check = |rest: &str, expected: &[&str]| case(&[("galera: {}", &format!("galera: {{}}, {rest}"))], expected);
+    check(
         "schemas: [{ name: a, charset: utf8, collation: utf8_general_ci }, { name: b, charset: utf8mb3, collation: utf8mb3_bin }, { name: c }]",
         &[],
     );
-    judged(
+    check(
         "schemas: [{ name: a, charset: utf8mb5 }, { name: b, charset: koi8r }, { name: c, charset: latin1, collation: utf8_bin }, { name: d, collation: 'utf8mb4_;' }]",
         &[
             "14:57 unknown-charset charset=utf8mb5 expected=utf8mb4, utf8, latin1, gbk, ascii nearest=utf8mb4",
@@ -164,7 +164,7 @@ fn schemas_and_accounts() {
         ],
     );
     let account = |account: &str, expected: &[&str]| {
-        judged(&format!("schemas: [{{ name: cattle }}], accounts: [{account}]"), expected);
+        check(&format!("schemas: [{{ name: cattle }}], accounts: [{account}]"), expected);
     };
     account(
         "{ user: monitor, hosts: ['10.88.0.%', localhost], grants: [{ privileges: [replication client, REPLICATION SLAVE, SHOW DATABASES], on: '*.*' }, { privileges: [SELECT], on: mysql.user }, { privileges: [ALL], on: cattle.* }] }",
@@ -214,20 +214,20 @@ fn schemas_and_accounts() {
 }
 
 #[test]
-fn backups() {
+fn invalid_backup_destinations_and_schedules_are_refused() {
     let with = |backup: &str| format!("database: {{ galera: {{}}, backup: {backup} }}");
-    let refused = |backup: &str, expected: &[&str]| case(&[("database: { galera: {} }", &with(backup))], expected);
+    let check = |backup: &str, expected: &[&str]| case(&[("database: { galera: {} }", &with(backup))], expected);
     let s3 = |change: (&str, &str)| {
         let s3 = "{ to: { s3: { endpoint: 'https://s3.example.com:9000', bucket: db-backups, prefix: /a/b/, \
                   accessKeyFrom: { env: A }, secretKeyFrom: { env: B } } } }";
         assert!(s3.contains(change.0), "{}", change.0);
         s3.replacen(change.0, change.1, 1)
     };
-    refused(
+    check(
         "{ to: { directory: { path: /mnt/backup } }, schedule: weekly sun 02:30, keep: { daily: 0 }, binlogEvery: 1 }",
         &[],
     );
-    refused(&s3(("x", "x")), &[]);
+    check(&s3(("x", "x")), &[]);
     let found = |backup: &str| {
         let text = BASE.replace("database: { galera: {} }", &with(backup));
         findings(&text)

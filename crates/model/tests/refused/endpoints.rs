@@ -3,7 +3,7 @@
 use crate::refused::{BASE, DATABASE, NODE1, PLATFORM, case, findings};
 
 #[test]
-fn endpoints() {
+fn invalid_endpoint_vips_vrids_candidates_and_names_are_refused() {
     case(&[(PLATFORM, "{ name: platform }")], &["12:15 endpoint-kind-missing endpoint=platform"]);
     case(
         &[(PLATFORM, "{ name: platform, dns: { name: a.b }, external: { address: 1.2.3.4 }, vrid: 3 }")],
@@ -91,7 +91,7 @@ fn endpoints() {
 
 /// The primary of a replicated database holds its virtual IP.
 #[test]
-fn holders_of_a_replicated_database() {
+fn a_replicated_database_vip_requires_all_database_hosts_and_port_3306() {
     let node4 = "    - { name: node4, address: 10.88.0.14, roles: [balancer] }\n  endpoints:";
     case(
         &[("  endpoints:", node4), ("galera: {}", "replication: {}"), ("0.101", "0.101, candidates: [node4]")],
@@ -108,7 +108,7 @@ fn holders_of_a_replicated_database() {
 }
 
 #[test]
-fn endpoints_on_one_host() {
+fn a_fixed_host_endpoint_must_point_to_a_suitable_host() {
     let single = [
         ("galera", "single"),
         (NODE1, "{ name: node1, address: 10.88.0.11, roles: [control, gateway] }"),
@@ -148,7 +148,7 @@ fn endpoints_on_one_host() {
 }
 
 #[test]
-fn balancers_in_front() {
+fn the_balancer_kind_must_match_the_endpoint() {
     let lvs = "    - { name: lvs1, address: 10.88.0.21, roles: [balancer] }\n  endpoints:";
     case(
         &[
@@ -184,7 +184,7 @@ fn balancers_in_front() {
 }
 
 #[test]
-fn reading_from_replicas() {
+fn database_read_requires_replication_and_a_free_port() {
     let replicated = ("galera: {}", "replication: { maxLagSeconds: 5 }");
     let read = |text: &'static str| (DATABASE, text);
     // On hosts without a database server, HAProxy can use the default port.
@@ -241,7 +241,7 @@ fn reading_from_replicas() {
 }
 
 #[test]
-fn vrids_run_out() {
+fn vrid_exhaustion_is_reported() {
     let mut text = BASE.replace("  endpoints:\n", "  endpoints: &e\n").replace("10.88.0.0/24", "10.88.0.0/16");
     let more: String = (0..254)
         .map(|i| format!("    - {{ name: e{i}, vip: 10.88.1.{i}, candidates: [node1], ports: [80] }}\n"))
@@ -253,7 +253,7 @@ fn vrids_run_out() {
 }
 
 #[test]
-fn endpoints_owned_by_the_platform() {
+fn platform_ownership_of_an_endpoint_is_checked_and_moves_the_etcd_ports() {
     let platform = ("  endpoints:", "  platform: { kind: cloudpods }\n  endpoints:");
     case(&[("0.100", "0.100, by: platform")], &["12:47 owner-not-here endpoint=platform why=installer"]);
     case(&[platform, ("0.101", "0.101, by: platform")], &["14:47 owner-not-here endpoint=database why=balanced"]);
@@ -291,15 +291,15 @@ fn the_platform_owns_etcd_only_if_quorate_needs_none() {
 #[test]
 fn a_mistyped_address_gets_a_warning_and_a_name_may_end_in_a_number() {
     let example = include_str!("../../../../examples/dce-5.yaml");
-    let doubts = |address| model::parse(&example.replace("10.88.0.100", address)).unwrap().warnings;
+    let warnings = |address| model::parse(&example.replace("10.88.0.100", address)).unwrap().warnings;
     for address in ["10.88.0.300", "10.88.0"] {
-        assert_eq!(doubts(address), [model::FileWarning::NoAddress(address.to_owned())]);
+        assert_eq!(warnings(address), [model::FileWarning::NoAddress(address.to_owned())]);
     }
-    assert_eq!(doubts("db.01"), []);
+    assert_eq!(warnings("db.01"), []);
 }
 
 #[test]
-fn unusable_console_settings() {
+fn invalid_console_settings_are_refused() {
     let with = |name: &str, console: &str| {
         let example = std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR")));
         model::parse(&format!("{}  console: {console}\n", example.unwrap()))

@@ -3,7 +3,7 @@
 use crate::refused::{BASE, case, findings};
 
 #[test]
-fn shape() {
+fn syntax_and_structure_errors_are_reported_with_their_position() {
     case(
         &[("networks:", "netwroks:")],
         &[
@@ -43,7 +43,7 @@ fn shape() {
 }
 
 #[test]
-fn aliases_are_limited() {
+fn alias_bombs_and_deep_nesting_are_refused() {
     // Each list holds nine times the one before: three billion entries in a kilobyte.
     let mut bomb = String::from("x0: &x0 [x, x, x, x, x, x, x, x, x]\n");
     for i in 1..10 {
@@ -59,7 +59,7 @@ fn aliases_are_limited() {
 }
 
 #[test]
-fn header() {
+fn an_invalid_api_version_kind_or_cluster_name_is_refused() {
     case(
         &[("v1alpha1", "v2"), ("spec:", "spec: { new: 1 }\nold:")],
         &["1:13 api-version expected=quorate.dev/v1alpha1 found=quorate.dev/v2"],
@@ -90,14 +90,14 @@ fn notification_channels_are_checked() {
 }
 
 #[test]
-fn a_long_list_of_known_keys_is_not_cut_short() {
+fn the_list_of_expected_keys_is_not_truncated() {
     let problems = model::parse(&format!("{BASE}  platform: {{ kind: kubernetes, colour: red }}\n")).unwrap_err();
     let known = &problems.0[0].args["expected"];
     assert!(!known.contains('…') && known.split(", ").any(|key| key == "version"), "{known}");
 }
 
 #[test]
-fn engine_images() {
+fn engines_accepts_one_or_more_local_image_paths() {
     let with = |engines: &str| BASE.replace("  database:", &format!("  engines: {engines}\n  database:"));
     for (engines, count) in [("a", 1), ("[a, b]", 2), ("{ image: a }", 1), ("{ image: [a, b], signer: key }", 2)] {
         let parsed = model::parse(&with(engines)).unwrap().engines;
@@ -112,7 +112,7 @@ fn engine_images() {
 }
 
 #[test]
-fn a_quoted_number_is_a_number() {
+fn a_quoted_number_is_accepted() {
     let with_port = |port| model::parse(&BASE.replace("user: root", &format!("user: root, port: {port}"))).unwrap();
     assert_eq!(with_port("\"2222\""), with_port("2222"));
     assert_ne!(with_port("\"2222\""), with_port("22"));

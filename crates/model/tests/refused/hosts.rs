@@ -5,7 +5,7 @@ use model::mask_secrets;
 use crate::refused::{BASE, DATABASE, NODE1, case, findings};
 
 #[test]
-fn networks() {
+fn invalid_and_overlapping_networks_are_refused() {
     case(&[("[{ name: lan, cidr: 10.88.0.0/24 }]", "[]")], &["6:13 no-networks"]);
     case(&[("10.88.0.0/24", "10.88.0.0/33")], &["6:33 bad-cidr cidr=10.88.0.0/33"]);
     case(&[("10.88.0.0/24", "10.88.0.7/24")], &["6:33 cidr-host-bits cidr=10.88.0.7/24 network=10.88.0.0/24"]);
@@ -20,7 +20,7 @@ fn networks() {
 }
 
 #[test]
-fn hosts() {
+fn invalid_host_names_addresses_and_roles_are_refused() {
     case(&[("name: node2", "name: node1")], &["9:15 duplicate-name line=8 name=node1 what=host"]);
     case(&[("name: node2", "name: Node_2")], &["9:15 bad-name name=Node_2 what=host"]);
     case(&[("10.88.0.12", "10.88.0.11")], &["9:31 duplicate-address address=10.88.0.11 host=node2 other=node1"]);
@@ -49,8 +49,8 @@ fn hosts() {
 }
 
 #[test]
-fn ssh() {
-    // Its private half may be in ssh-agent.
+fn invalid_ssh_settings_are_refused() {
+    // A public key is accepted, because its private key may be in ssh-agent.
     case(&[("user: root", "keyFile: ~/.ssh/id_rsa.pub, passphraseFrom: { env: A }")], &[]);
     case(&[("user: root", "keyFile: ssh-ed25519 AAAAC3 me@host")], &["5:19 key-inline"]);
     case(&[("user: root", "keyFile: ''")], &["5:19 key-empty"]);
@@ -67,7 +67,7 @@ fn ssh() {
 }
 
 #[test]
-fn secrets() {
+fn plain_text_passwords_and_invalid_secret_sources_are_refused() {
     case(&[("user: root", "password: hunter2")], &["5:20 plain-password key=password"]);
     case(&[("user: root", "passphrase: hunter2")], &["5:22 plain-password key=passphrase"]);
     case(&[("user: root", "passphraseFrom: hunter2")], &["5:26 plain-password key=passphraseFrom"]);
@@ -110,14 +110,14 @@ fn missing_hosts_and_candidates_are_refused() {
 }
 
 #[test]
-fn a_password_is_refused_also_where_yaml_sees_no_value() {
+fn a_password_that_parses_as_a_yaml_tag_anchor_or_comment_is_refused() {
     let with =
         |value: &str| BASE.replace("ssh: { user: root }", &format!("ssh:\n    password:{value}\n    user: root"));
     for value in [" !hunter2", " &hunter2", " #hunter2"] {
         assert!(findings(&with(value)).concat().contains("plain-password"), "{value}");
         assert!(!mask_secrets(&with(value)).contains("hunter2"), "{value}");
     }
-    for nothing in ["", " ~", "  # none"] {
-        assert_eq!(findings(&with(nothing)), [""; 0], "{nothing}");
+    for empty in ["", " ~", "  # none"] {
+        assert_eq!(findings(&with(empty)), [""; 0], "{empty}");
     }
 }

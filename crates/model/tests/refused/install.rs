@@ -13,7 +13,7 @@ fn found(file: &str) -> String {
 }
 
 #[test]
-fn helm_and_the_chart_must_be_verifiable() {
+fn invalid_helm_versions_urls_and_checksums_are_refused() {
     for (install, expected) in [
         ("{ helm: v4.3.1, helmFrom: /srv/helm/, valuesFiles: [~/a.yaml] }", ""),
         ("{ helm: 3.19.0 }", "install-value key=helm value=3.19.0"),
@@ -28,14 +28,14 @@ fn helm_and_the_chart_must_be_verifiable() {
 }
 
 #[test]
-fn it_needs_one_version_of_a_platform_with_a_chart() {
+fn install_requires_a_full_version_of_a_platform_with_a_chart() {
     assert_eq!(found(&file("{}").replace("version: 2.15.0", "version: '2.15'")).trim(), "install-platform why=version");
     let kubernetes = model::preset(Preset::Kubernetes).replace("platform: {", "platform: { install: {},");
     assert_eq!(found(&kubernetes).trim(), "install-platform why=kind");
 }
 
 #[test]
-fn the_form_of_the_chart_selects_its_source() {
+fn chart_is_parsed_as_a_repository_an_archive_or_a_local_path() {
     for (chart, expected) in [
         ("https://a.example.com/charts/", ChartLocation::Repository("https://a.example.com/charts".to_owned())),
         ("https://a.example.com/a.tgz", ChartLocation::Archive("https://a.example.com/a.tgz".to_owned())),
@@ -47,7 +47,7 @@ fn the_form_of_the_chart_selects_its_source() {
 }
 
 #[test]
-fn a_switch_and_a_windows_path_get_their_own_advice() {
+fn a_boolean_install_and_windows_paths_get_specific_hints() {
     for (install, expected) in [
         ("true", "wrong-type expected=mapping meant=install"),
         (r"{ valuesFiles: ['.\conf/a.yaml'] }", "path-windows"),
@@ -67,7 +67,7 @@ fn a_leading_zero_means_octal_in_values_and_patches() {
 }
 
 #[test]
-fn likely_mistakes_get_a_warning_and_an_explicit_null_gets_none() {
+fn suspicious_helm_values_get_a_warning_but_explicit_nulls_do_not() {
     for (install, expected) in [
         ("{ values: { a: null, b: { c.d: ~ } }, patches: [{ kind: Pod, merge: { spec: { a: null } } }] }", ""),
         ("{ values: { a: , b: 1 } }", "values-empty"),
@@ -76,9 +76,10 @@ fn likely_mistakes_get_a_warning_and_an_explicit_null_gets_none() {
         ("", "install-empty"),
     ] {
         let text = file(install);
-        let doubts = [model::parse(&text).unwrap().warnings, model::without_value(&text)].concat();
-        let kinds =
-            doubts.iter().map(|doubt| if let FileWarning::Misread { kind, .. } = doubt { *kind } else { "other" });
+        let warnings = [model::parse(&text).unwrap().warnings, model::without_value(&text)].concat();
+        let kinds = warnings
+            .iter()
+            .map(|warning| if let FileWarning::Misread { kind, .. } = warning { *kind } else { "other" });
         assert_eq!(kinds.collect::<Vec<_>>().join(" "), expected, "{install}");
     }
 }

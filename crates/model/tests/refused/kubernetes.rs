@@ -1,4 +1,4 @@
-//! Kubernetes.
+//! The Kubernetes keys of `platform`.
 
 use crate::refused::findings;
 
@@ -11,10 +11,10 @@ fn found(text: &str, keys: &str) -> String {
 }
 
 #[test]
-fn its_keys_are_checked() {
-    let right =
+fn invalid_kubernetes_urls_networks_and_timeouts_are_refused() {
+    let valid =
         "programs: /srv/k8s/, imageRepository: '10.0.0.9:5000/k8s', networkPlugin: 'https://a.example.com/c.yaml'";
-    assert_eq!(found(EXAMPLE, right), "");
+    assert_eq!(found(EXAMPLE, valid), "");
     for (key, value) in [
         ("programs", "http://a.example.com"),
         ("programs", "https://user:word@a.example.com"),
@@ -115,13 +115,13 @@ fn an_eviction_rate_of_one_is_refused() {
 }
 
 #[test]
-fn the_forms_of_other_tools_get_a_specific_hint() {
+fn flags_labels_and_taints_in_other_tools_syntax_get_a_specific_hint() {
     assert_eq!(found(EXAMPLE, "apiServer: { args: ['--v=2'] }"), "wrong-type expected=mapping meant=flags");
     assert_eq!(found(EXAMPLE, "audit: false"), "wrong-type expected=mapping meant=audit");
     assert!(found(EXAMPLE, "apiServer: { extraArgs: { v: 2 } }").ends_with("nearest=args"));
-    for (keys, meant) in [("labels: [disk=ssd]", "meant=labels"), ("taints: [{ key: a }]", "meant=taints")] {
+    for (keys, hint) in [("labels: [disk=ssd]", "meant=labels"), ("taints: [{ key: a }]", "meant=taints")] {
         let text = EXAMPLE.replacen("[compute]", &format!("[compute], {keys}"), 1);
-        assert!(found(&text, "drainSeconds: 9").ends_with(meant), "{keys}");
+        assert!(found(&text, "drainSeconds: 9").ends_with(hint), "{keys}");
     }
 }
 
@@ -206,7 +206,7 @@ fn rainbond_6_and_rancher_2_have_their_own_requirements() {
 
 #[test]
 fn an_undeployable_file_is_refused_only_if_it_sets_kubernetes_keys() {
-    let etcd_apart = EXAMPLE.replace("13, roles: [control]", "13, roles: [etcd]");
+    let dedicated_etcd = EXAMPLE.replace("13, roles: [control]", "13, roles: [etcd]");
     let two_networks = EXAMPLE
         .replace("10.88.0.15", "10.89.0.15")
         .replace("  networks:\n", "  networks:\n    - { name: b, cidr: 10.89.0.0/24 }\n");
@@ -215,7 +215,7 @@ fn an_undeployable_file_is_refused_only_if_it_sets_kubernetes_keys() {
         (EXAMPLE.replace("1.29.4", "1.19.16"), "version"),
         (EXAMPLE.replace("names:", "ports: [6443, 443], names:"), "endpoint"),
         (EXAMPLE.replace("names:", "ports: [10250], names:"), "endpoint"),
-        (etcd_apart, "even"),
+        (dedicated_etcd, "even"),
         (EXAMPLE.replace("10.88.", "10.96."), "overlap"),
         (two_networks, "apart"),
         (EXAMPLE.replace("0.0/24", "0.0/16").replace("10.88.0.15", "10.88.1.14"), "crowded"),
@@ -253,7 +253,7 @@ fn a_shared_etcd_needs_all_control_plane_nodes_and_no_platform_client() {
 }
 
 #[test]
-fn snapshots_need_one_destination_that_a_control_plane_node_reaches() {
+fn etcd_snapshots_need_one_destination_on_a_control_plane_node() {
     let on = |host: &str| {
         format!("backup: {{ to: {{ directory: {{ path: /mnt/b, host: {host} }} }}, keep: {{ daily: 2 }} }}")
     };
@@ -273,23 +273,23 @@ fn platform_keys_under_spec_are_reported_as_misplaced() {
 }
 
 #[test]
-fn a_storage_class_needs_one_mount_on_all_nodes() {
+fn storage_class_mounts_etcd_proxy_and_registry_mirrors_are_checked() {
     let with = |mounts: &str| {
         format!("{}  storage: {{ glusterfs: {{}}, {mounts} }}\n", EXAMPLE.replace("[control]", "[control, storage]"))
     };
     assert_eq!(found(&with(""), "storageClass: shared"), "");
     assert_eq!(found(&with(""), "storageClass: My_Files"), "kubernetes-value key=storageClass value=My_Files");
-    let apart = "mounts: [{ path: /a, roles: [control] }, { path: /b, roles: [compute] }]";
+    let different_paths = "mounts: [{ path: /a, roles: [control] }, { path: /b, roles: [compute] }]";
     for text in [
         EXAMPLE.to_owned(),
-        with(apart),
+        with(different_paths),
         with("mounts: [{ path: /a, roles: [compute] }]"),
         with("mounts: [{ path: /home/a }]"),
     ] {
         assert_eq!(found(&text, "storageClass: shared"), "kubernetes-lacks why=mount");
     }
-    for wanted in ["etcdProxy: true", "etcdProxy: grpc"] {
-        assert_eq!(found(EXAMPLE, wanted), "kubernetes-lacks why=secret");
+    for keys in ["etcdProxy: true", "etcdProxy: grpc"] {
+        assert_eq!(found(EXAMPLE, keys), "kubernetes-lacks why=secret");
     }
     assert_eq!(found(EXAMPLE, "etcdProxy: tcp"), "kubernetes-value key=etcdProxy value=tcp");
     for (registry, mirror) in

@@ -1,4 +1,4 @@
-//! Input that is accepted, with a warning that it probably does something else than intended.
+//! Input that is accepted with a warning, because it probably does not have the intended effect.
 
 use crate::refused::BASE;
 use crate::refused::compose::file;
@@ -7,9 +7,9 @@ const TEXTS: [&str; 2] =
     [include_str!("../../../messages/locales/en/typed.ftl"), include_str!("../../../messages/locales/zh-CN/typed.ftl")];
 
 fn warnings(text: &str) -> String {
-    let doubts = model::parse(text).expect(text).warnings;
-    assert!(!format!("{doubts:?}").contains("hunter2"), "{doubts:?}");
-    let kinds = doubts.iter().filter_map(|doubt| match doubt {
+    let all_warnings = model::parse(text).expect(text).warnings;
+    assert!(!format!("{all_warnings:?}").contains("hunter2"), "{all_warnings:?}");
+    let kinds = all_warnings.iter().filter_map(|warning| match warning {
         model::FileWarning::Misread { kind, .. } => Some(*kind),
         _ => None,
     });
@@ -60,7 +60,7 @@ fn suspicious_values_under_run_are_reported() {
 }
 
 #[test]
-fn suspicious_values_elsewhere_are_reported() {
+fn suspicious_health_route_role_and_notify_values_are_reported() {
     let proxy =
         |host| format!("{BASE}  notify: {{ proxy: 'http://{host}:3128', webhook: {{ urlFrom: {{ env: A }} }} }}\n");
     let mail = |keys| format!("{BASE}  notify: {{ email: {{ server: a.cn, from: a@a.cn, to: [b@a.cn], {keys} }} }}\n");

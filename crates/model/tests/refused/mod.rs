@@ -1,4 +1,4 @@
-//! Invalid files: what is refused, where each finding points, and that no finding repeats a secret.
+//! Invalid files: the problems that are reported, their positions, and that none reveals a secret.
 
 mod bootstrap;
 mod calculated;
@@ -18,7 +18,7 @@ mod votes;
 
 use model::{CODES, mask_secrets, parse};
 
-/// A file without problems; each case changes a little of it. Lines are numbered for the cases below.
+/// A valid file that each case modifies. The expected positions in the cases refer to its lines.
 const BASE: &str = "\
 apiVersion: quorate.dev/v1alpha1
 kind: Cluster
@@ -51,7 +51,7 @@ fn findings(text: &str) -> Vec<String> {
     problems.0.iter().map(ToString::to_string).collect()
 }
 
-/// Applies the changes (each must match exactly once) and compares what is found.
+/// Applies the replacements, each of which must match exactly once, and asserts the expected problems.
 #[track_caller]
 fn case(changes: &[(&str, &str)], expected: &[&str]) {
     let mut text = BASE.to_owned();
@@ -72,12 +72,12 @@ const PLATFORM: &str = "{ name: platform, vip: 10.88.0.100 }";
 const DATABASE: &str = "{ name: database, vip: 10.88.0.101 }";
 
 #[test]
-fn the_base_is_fine() {
+fn the_base_file_is_valid() {
     case(&[], &[]);
 }
 
 #[test]
-fn every_kind_of_problem_has_a_case_here() {
+fn every_problem_code_has_a_test_case() {
     let cases = concat!(
         include_str!("bootstrap.rs"),
         include_str!("compose.rs"),

@@ -33,7 +33,7 @@ fn upstream_versions_are_complete_and_supported() {
 }
 
 #[test]
-fn a_registry_is_listed_once_with_settings_that_can_work() {
+fn invalid_and_duplicate_image_registries_are_refused() {
     let account =
         |user: &str| format!("{{ address: a.io, account: {{ user: '{user}', passwordFrom: {{ env: P }} }} }}");
     for (entries, why) in [

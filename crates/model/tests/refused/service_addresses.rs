@@ -2,7 +2,7 @@
 
 use crate::refused::findings;
 
-/// The codes that the example with three networks gets after these replacements.
+/// The problem codes of the `Networks` preset after these replacements.
 fn codes(replacements: &[(&str, &str)]) -> Vec<String> {
     let example = model::preset(model::Preset::Networks).to_owned();
     let text = replacements.iter().fold(example, |text, (from, to)| text.replace(from, to));
@@ -41,7 +41,7 @@ fn a_service_address_is_not_the_external_address_of_another_host() {
 }
 
 #[test]
-fn gateways_behind_directors_are_on_the_service_network() {
+fn gateways_behind_lvs_must_be_on_the_service_network() {
     let directors = ("vip: 10.88.1.100,", "vip: 10.88.1.100, through: lvs,");
     let host = |more: &str| format!("  hosts:\n    - {{ name: node4, address: 10.88.0.14, {more} }}\n");
     let balancers = ("[control, gateway, database]", "[control, balancer, database]");
@@ -51,7 +51,7 @@ fn gateways_behind_directors_are_on_the_service_network() {
 }
 
 #[test]
-fn the_platform_cannot_hold_an_address_on_a_service_network() {
+fn the_platform_cannot_own_a_vip_on_a_service_network() {
     let found = codes(&[("vip: 10.88.1.100,", "vip: 10.88.1.100, by: platform,")]);
     assert!(found.iter().any(|code| code == "platform-vip-on-service-network"), "{found:?}");
 }

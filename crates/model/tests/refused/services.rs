@@ -14,7 +14,7 @@ fn found(platform: &str, services: &[&str]) -> String {
 }
 
 #[test]
-fn only_a_container_takes_a_variable_with_a_dot() {
+fn only_containers_allow_dots_in_environment_variable_names() {
     let image = format!("image: 'sha256:{}'", "0".repeat(64));
     for (program, env, expected) in [
         (image.as_str(), "{ discovery.type: single-node, node.attr.rack-id: r1 }", ""),
@@ -103,7 +103,7 @@ fn routes_are_checked() {
 }
 
 #[test]
-fn the_text_of_a_file_stays_as_it_was_typed() {
+fn full_width_characters_in_inline_file_content_are_preserved() {
     let text = "it's 标题：“a”，b\u{3000}\n  ＃ c\n";
     let lines: String = text.lines().map(|line| format!("            {line}\n")).collect();
     let run = format!("      run:\n        files:\n          /etc/a: |\n{lines}        unit： a\n");
@@ -112,7 +112,7 @@ fn the_text_of_a_file_stays_as_it_was_typed() {
 }
 
 #[test]
-fn inline_content_that_looks_like_a_number_or_a_boolean_stays_as_it_was_typed() {
+fn inline_content_that_looks_like_a_number_or_boolean_is_preserved() {
     for text in ["1.10", "007", "0x1F", "-0", "1e3", "1_000", "on", "No", ".inf", "12e4567", "99999999999999999999999"]
     {
         let run = format!("run: {{ unit: a, env: {{ A: 你好 }}, files: {{ /a: &it {text}, /b: *it, /c: {text} }} }}");
@@ -146,7 +146,7 @@ fn file_sources_are_checked() {
 }
 
 #[test]
-fn grpc_and_tls_to_backends() {
+fn grpc_and_backend_tls_settings_are_checked() {
     let pem = |kind: &str| format!(r#""issuer: a\r\n-----BEGIN {kind}-----\r\nhunter2=\r\n-----END {kind}-----""#);
     let with_ca = |ca: &str| format!("{{ port: 81, hosts: [a.cn], backendTls: {{ ca: {ca} }} }}");
     for (routes, expected) in [

@@ -82,9 +82,11 @@ fn scanner_errors_map_to_keywords() {
 
 #[test]
 fn a_lookalike_character_in_a_value_is_reported() {
-    let odd = |character, code, meant| format!("8:52 odd-character character={character} code={code} meant={meant}");
+    let problem = |character, code, suggestion| {
+        format!("8:52 odd-character character={character} code={code} meant={suggestion}")
+    };
     for (role, expected) in [
-        ("'ｃontrol'", odd("wide-letter", "U+FF43", "c")),
+        ("'ｃontrol'", problem("wide-letter", "U+FF43", "c")),
         ("\"control\u{a0}\"", "8:59 odd-character character=no-break-space code=U+00A0 meant=space".to_owned()),
         ("сontrol", "8:51 odd-character character=other code=U+0441 meant=c".to_owned()),
     ] {
@@ -96,9 +98,9 @@ fn a_lookalike_character_in_a_value_is_reported() {
 }
 
 #[test]
-fn values_as_other_tools_write_them() {
+fn synonyms_number_formats_and_path_variables_get_specific_hints() {
     let roles = "expected=control, etcd, gateway, balancer, compute, storage, build, database, bootstrap";
-    for (theirs, ours) in [
+    for (synonym, native) in [
         ("master", "control"),
         ("manage", "control"),
         ("controlplane", "control"),
@@ -106,15 +108,15 @@ fn values_as_other_tools_write_them() {
         ("db", "database"),
         ("lb", "balancer"),
     ] {
-        let changed = format!("node1, address: 10.88.0.11, roles: [{theirs}, gateway, database]");
+        let changed = format!("node1, address: 10.88.0.11, roles: [{synonym}, gateway, database]");
         case(
             &[("node1, address: 10.88.0.11, roles: [control, gateway, database]", &changed)],
-            &[&format!("8:51 unknown-role {roles} nearest={ours} role={theirs}")],
+            &[&format!("8:51 unknown-role {roles} nearest={native} role={synonym}")],
         );
     }
-    for (theirs, ours) in [("ip", "address"), ("hostname", "name")] {
-        let found = findings(&BASE.replacen(&format!("{ours}: "), &format!("{theirs}: "), 3));
-        assert!(found[0].contains(&format!("key={theirs} nearest={ours}")), "{found:?}");
+    for (synonym, native) in [("ip", "address"), ("hostname", "name")] {
+        let found = findings(&BASE.replacen(&format!("{native}: "), &format!("{synonym}: "), 3));
+        assert!(found[0].contains(&format!("key={synonym} nearest={native}")), "{found:?}");
     }
     case(&[("user: root", "port: 0022")], &["5:16 wrong-type expected=number meant=22"]);
     case(&[("user: root", "port: 2_2")], &["5:16 not-decimal meant=22 written=2_2"]);
@@ -169,7 +171,7 @@ fn files_of_other_tools_are_recognised() {
 
 /// Counting racks with similar names separately would overstate the failure tolerance.
 #[test]
-fn failure_domains_that_look_alike_are_one() {
+fn lookalike_failure_domains_are_merged() {
     let rack = |first: &str, second: &str| {
         let with = |text: &str, number: usize, rack: &str| {
             let host = format!("address: 10.88.0.1{number},");
@@ -204,7 +206,7 @@ fn similar_kinds_on_one_host_stay_distinct() {
     let cluster = model::parse(&text).unwrap();
     assert_ne!(cluster.hosts[0].failure_domain, cluster.hosts[1].failure_domain);
     assert_eq!(cluster.respelled, []);
-    // The spelling of most hosts counts, whichever comes first.
+    // The most frequent spelling wins, regardless of order.
     let cluster = model::parse(&on(&on(&on(BASE, 1, "racks: a"), 2, "rack: a"), 3, "rack: b")).unwrap();
     assert_eq!(cluster.respelled.len(), 1);
     assert_eq!(
@@ -215,7 +217,7 @@ fn similar_kinds_on_one_host_stay_distinct() {
 
 #[test]
 fn disjoint_failure_domain_kinds_are_reported() {
-    let apart = |first: &str, second: &str, third: &str| {
+    let group_count = |first: &str, second: &str, third: &str| {
         let on = |text: String, (number, domains): (usize, &str)| {
             let host = format!("address: 10.88.0.1{number},");
             text.replace(&host, &format!("{host} failureDomain: {{ {domains} }},"))
@@ -223,14 +225,14 @@ fn disjoint_failure_domain_kinds_are_reported() {
         let text = [(1, first), (2, second), (3, third)].into_iter().fold(BASE.to_owned(), on);
         model::parse(&text).unwrap().disjoint_domain_kinds().len()
     };
-    assert_eq!(apart("rack: a", "机柜: a", "rack: b"), 2);
-    assert_eq!(apart("rack: a", "room: a", "rack: b, room: c"), 0);
-    assert_eq!(apart("rack: a", "", "rack: b"), 0);
+    assert_eq!(group_count("rack: a", "机柜: a", "rack: b"), 2);
+    assert_eq!(group_count("rack: a", "room: a", "rack: b, room: c"), 0);
+    assert_eq!(group_count("rack: a", "", "rack: b"), 0);
 }
 
 /// A wrong encoding can reduce different names to the same text.
 #[test]
-fn names_that_lost_their_characters_are_refused() {
+fn names_corrupted_by_a_wrong_encoding_are_refused() {
     for lost in ["???", "??A", "?A", "\u{fffd}\u{fffd}", "锟斤拷", "机柜\u{fffd}"] {
         let host = format!("address: 10.88.0.12, failureDomain: {{ rack: '{lost}' }},");
         case(&[("address: 10.88.0.12,", &host)], &[&format!("9:66 lost-characters name={lost}")]);

@@ -3,7 +3,7 @@
 use crate::refused::{NODE1, NODE3, case};
 
 #[test]
-fn quorums() {
+fn even_quorums_and_unsupported_host_counts_are_refused() {
     case(
         &[(NODE3, "")],
         &[
@@ -39,7 +39,7 @@ fn quorums() {
     ] {
         case(&[("  endpoints:", &format!("{}{platform}  endpoints:", hosts(compute, "compute")))], expected);
     }
-    // A cluster with one etcd member makes no promise for workloads.
+    // A cluster with one etcd member is not highly available, so one compute host is enough.
     let single = [
         (NODE3, ""),
         ("galera", "single"),
@@ -68,7 +68,7 @@ fn quorums() {
 
 /// An arbitrator is allowed only with an even number of database hosts, where it makes the number of votes odd.
 #[test]
-fn arbitrators() {
+fn an_arbitrator_requires_an_even_member_count_and_a_separate_host() {
     let with = |name: &str| format!("galera: {{ arbitrator: {name} }}");
     let two = (
         "{ name: node3, address: 10.88.0.13, roles: [control, gateway, database] }",

@@ -27,8 +27,8 @@ pub(super) fn probe(address: &Address, expected: &ExpectedResponse) -> ProbeResu
         return ProbeResult::bad(Note::new(UNRESOLVED).with("name", &address.host));
     };
     // Clients fall back to a name's next address.
-    let tried = (found.len() > 1).then(|| crate::probe_ports(&found, SHORT_TIMEOUT));
-    let at = tried.into_iter().flatten().find_map(|(at, open)| open.then_some(at)).unwrap_or(first);
+    let port_states = (found.len() > 1).then(|| crate::probe_ports(&found, SHORT_TIMEOUT));
+    let at = port_states.into_iter().flatten().find_map(|(at, open)| open.then_some(at)).unwrap_or(first);
     match expected {
         ExpectedResponse::Connection => probe_tcp(at),
         ExpectedResponse::KeptConnection => probe_idle_connection(at),
@@ -42,21 +42,21 @@ pub(super) fn probe(address: &Address, expected: &ExpectedResponse) -> ProbeResu
 
 pub(super) fn probe_cached(address: &Address, expected: &ExpectedResponse) -> ProbeResult {
     static LAST_SUCCESS: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
-    let served = || LAST_SUCCESS.lock().unwrap_or_else(PoisonError::into_inner);
-    if served().get(&address.to_string()).is_some_and(|at| at.elapsed() < CACHE_TTL) {
+    let last_success = || LAST_SUCCESS.lock().unwrap_or_else(PoisonError::into_inner);
+    if last_success().get(&address.to_string()).is_some_and(|at| at.elapsed() < CACHE_TTL) {
         return ProbeResult::good();
     }
     let seen = probe(address, expected);
-    served().extend(seen.ok.then(|| (address.to_string(), Instant::now())));
+    last_success().extend(seen.ok.then(|| (address.to_string(), Instant::now())));
     seen
 }
 
 fn probe_idle_connection(at: SocketAddr) -> ProbeResult {
-    let kept = TcpStream::connect_timeout(&at, PROBE_TIMEOUT).and_then(|mut stream| {
+    let result = TcpStream::connect_timeout(&at, PROBE_TIMEOUT).and_then(|mut stream| {
         stream.set_read_timeout(Some(SHORT_TIMEOUT / 2))?;
         stream.read_exact(&mut [0])
     });
-    match kept {
+    match result {
         Err(error) if error.kind() != io::ErrorKind::WouldBlock => {
             ProbeResult::bad(Note::new("port-silent").with("address", at).with("error", error))
         }
@@ -65,8 +65,9 @@ fn probe_idle_connection(at: SocketAddr) -> ProbeResult {
 }
 
 pub(super) fn report_open_ports(addresses: &[SocketAddr]) -> ProbeResult {
-    let tried = crate::probe_ports(&addresses.iter().copied().collect(), SHORT_TIMEOUT);
-    let open: Vec<_> = tried.into_iter().filter(|(_, open)| *open).map(|(address, _)| address.to_string()).collect();
+    let port_states = crate::probe_ports(&addresses.iter().copied().collect(), SHORT_TIMEOUT);
+    let open: Vec<_> =
+        port_states.into_iter().filter(|(_, open)| *open).map(|(address, _)| address.to_string()).collect();
     ProbeResult::good().reading(OPEN, open.join(" "))
 }
 
@@ -82,15 +83,15 @@ fn resolve_cached(name: &str) -> Vec<IpAddr> {
     static RESOLVED: Condvar = Condvar::new();
     let lock = || CACHE.lock().unwrap_or_else(PoisonError::into_inner);
     let mut all = lock();
-    let known = all.entry(name.to_owned()).or_default();
-    if known.queried_at.is_none_or(|queried_at| queried_at.elapsed() > CACHE_TTL) {
-        known.queried_at = Some(Instant::now());
+    let entry = all.entry(name.to_owned()).or_default();
+    if entry.queried_at.is_none_or(|queried_at| queried_at.elapsed() > CACHE_TTL) {
+        entry.queried_at = Some(Instant::now());
         let name = name.to_owned();
         std::thread::spawn(move || {
             if let Some(addresses) = crate::web::look_up(&name, CACHE_TTL) {
                 let mut all = lock();
-                let known = &mut all.entry(name).or_default().addresses;
-                *known = known.take().filter(|_| addresses.is_empty()).or(Some(addresses));
+                let entry = &mut all.entry(name).or_default().addresses;
+                *entry = entry.take().filter(|_| addresses.is_empty()).or(Some(addresses));
                 RESOLVED.notify_all();
             }
         });
@@ -109,18 +110,18 @@ struct Page<'a> {
 
 impl Page<'_> {
     fn probe(&self, tls: bool, gateways: usize) -> ProbeResult {
-        let begun = Instant::now();
-        let left = || PROBE_TIMEOUT.saturating_sub(begun.elapsed());
-        let first = match self.gateway(tls, left()) {
+        let start = Instant::now();
+        let remaining = || PROBE_TIMEOUT.saturating_sub(start.elapsed());
+        let first = match self.gateway(tls, remaining()) {
             // The balancer may terminate TLS.
-            Err(note) if !tls => self.gateway(true, left()).map(|gateway| (true, gateway)).map_err(|_| note),
+            Err(note) if !tls => self.gateway(true, remaining()).map(|gateway| (true, gateway)).map_err(|_| note),
             answer => answer.map(|gateway| (tls, gateway)),
         };
         match first {
             Ok((tls, Some(gateway))) => {
                 let mut answered = BTreeSet::from([gateway]);
                 for _ in 1..gateways * REQUESTS_PER_GATEWAY {
-                    if answered.len() < gateways && begun.elapsed() < SHORT_TIMEOUT {
+                    if answered.len() < gateways && start.elapsed() < SHORT_TIMEOUT {
                         answered.extend(self.gateway(tls, SHORT_TIMEOUT).ok().flatten());
                     }
                 }
@@ -132,20 +133,21 @@ impl Page<'_> {
     }
 
     /// The gateway that serves a new connection; `None` if the balancer redirects or requires authentication.
-    fn gateway(&self, tls: bool, limit: Duration) -> Result<Option<String>, Note> {
+    fn gateway(&self, tls: bool, timeout: Duration) -> Result<Option<String>, Note> {
         let url = format!("{}://{}{}", if tls { "https" } else { "http" }, self.address, self.path);
         // Only the URL is sent, so the certificate is not verified.
-        let any = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
-        let config = crate::http::direct_config(limit).tls_config(any).build();
+        let unverified = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
+        let config = crate::http::direct_config(timeout).tls_config(unverified).build();
         let client = crate::http::client_at(self.at, config);
         let note = |code: &str| Note::new(code).with("url", &url);
-        let answer = http::get_with(&client, &url);
+        let response = http::get_with(&client, &url);
         // The balancer may require a client certificate, or a server name that the cluster file does not have.
-        let excused = |alert| alert != rustls::AlertDescription::UnrecognisedName || self.address.literal().is_some();
-        if answer.as_ref().err().and_then(alert).is_some_and(excused) {
+        let is_tolerated =
+            |alert| alert != rustls::AlertDescription::UnrecognisedName || self.address.literal().is_some();
+        if response.as_ref().err().and_then(alert).is_some_and(is_tolerated) {
             return Ok(None);
         }
-        match answer.map_err(|error| note("http-silent").with("error", error))? {
+        match response.map_err(|error| note("http-silent").with("error", error))? {
             (200, body) => match body.trim().split_once(' ') {
                 Some((cluster, host)) if cluster == self.cluster => Ok(Some(crate::sanitize_line(host))),
                 _ => Err(note("http-stranger").with("expected", self.cluster)),
@@ -199,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn a_balancer_may_refuse_the_client_but_not_the_name() {
+    fn a_tls_handshake_failure_passes_but_an_unrecognized_name_fails() {
         crate::crypto::install_provider();
         // "Handshake failure" and "unrecognized name".
         for (alert, ok) in [(40, true), (112, false)] {

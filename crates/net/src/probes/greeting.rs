@@ -35,8 +35,8 @@ fn parse_greeting(address: SocketAddr, packet: io::Result<Vec<u8>>) -> ProbeResu
                 ProbeResult::good()
             }
             Some((&ERROR, rest)) => {
-                let words = String::from_utf8_lossy(rest.get(2..).unwrap_or_default()).into_owned();
-                ProbeResult::bad(Note::new("sql-refuses").with("address", address).with("error", words))
+                let message = String::from_utf8_lossy(rest.get(2..).unwrap_or_default()).into_owned();
+                ProbeResult::bad(Note::new("sql-refuses").with("address", address).with("error", message))
             }
             _ => ProbeResult::bad(Note::new("sql-stranger").with("address", address)),
         },
@@ -45,8 +45,8 @@ fn parse_greeting(address: SocketAddr, packet: io::Result<Vec<u8>>) -> ProbeResu
 
 fn first_packet(mut stream: TcpStream, deadline: Instant) -> io::Result<Vec<u8>> {
     // At least 1 ms, because a socket timeout cannot be zero.
-    let left = deadline.saturating_duration_since(Instant::now()).max(std::time::Duration::from_millis(1));
-    stream.set_read_timeout(Some(left))?;
+    let remaining = deadline.saturating_duration_since(Instant::now()).max(std::time::Duration::from_millis(1));
+    stream.set_read_timeout(Some(remaining))?;
     let mut header = [0; 4];
     stream.read_exact(&mut header)?;
     let length = usize::from(header[0]) | usize::from(header[1]) << 8 | usize::from(header[2]) << 16;
@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_greeting_counts() {
+    fn only_a_greeting_or_a_host_not_privileged_error_passes() {
         assert_eq!(greeting(b"\x0a\0\0\0\x0a10.11.1\0x").readings["version"], "10.11.1");
         let refused = greeting(b"\x06\0\0\0\xff\x10\x04bye").note.unwrap();
         assert_eq!((refused.code.as_str(), refused.args["error"].as_str()), ("sql-refuses", "bye"));

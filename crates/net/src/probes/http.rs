@@ -32,10 +32,10 @@ pub(super) fn status(client: &ureq::Agent, url: &str, host: Option<&str>) -> Res
     if let Some(host) = host {
         request = request.header("host", host);
     }
-    let mut answer = request.call()?;
+    let mut response = request.call()?;
     // Reads the body, because servers log a connection that closes during a response.
-    let _ = answer.body_mut().with_config().limit(MAX_BODY).read_to_vec();
-    Ok(answer.status().as_u16())
+    let _ = response.body_mut().with_config().limit(MAX_BODY).read_to_vec();
+    Ok(response.status().as_u16())
 }
 
 pub(super) fn check_status(url: &str, status: u16) -> Result<(), Note> {
@@ -46,14 +46,14 @@ pub(super) fn probe_agent(address: SocketAddr) -> ProbeResult {
     match get(&format!("http://{address}/healthz")) {
         Err(error) => ProbeResult::bad(Note::new("agent-silent").with("address", address).with("error", error)),
         Ok((200, body)) => {
-            let answer: serde_json::Value = serde_json::from_str(&body).unwrap_or_default();
-            let mut seen = ProbeResult::good();
+            let json: serde_json::Value = serde_json::from_str(&body).unwrap_or_default();
+            let mut result = ProbeResult::good();
             for name in ["version", "host"] {
-                if let Some(value) = answer.get(name).and_then(|v| v.as_str()) {
-                    seen = seen.reading(name, value);
+                if let Some(value) = json.get(name).and_then(|v| v.as_str()) {
+                    result = result.reading(name, value);
                 }
             }
-            seen
+            result
         }
         Ok((status, _)) => ProbeResult::bad(Note::new("agent-status").with("address", address).with("status", status)),
     }
@@ -124,13 +124,13 @@ mod tests {
     }
 
     #[test]
-    fn a_closed_port_is_reported_at_once_and_an_unresponsive_one_within_the_timeout() {
+    fn a_closed_port_fails_immediately_and_an_unresponsive_one_times_out() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let since = std::time::Instant::now();
+        let start = std::time::Instant::now();
         assert_eq!(code(&probe_page(closed, "/", "")), "http-silent");
-        assert!(since.elapsed() < Duration::from_millis(200));
-        let mute = TcpListener::bind("127.0.0.1:0").unwrap();
-        assert_eq!(code(&probe_agent(mute.local_addr().unwrap())), "agent-silent");
-        assert!(since.elapsed() < Duration::from_millis(1400));
+        assert!(start.elapsed() < Duration::from_millis(200));
+        let unresponsive = TcpListener::bind("127.0.0.1:0").unwrap();
+        assert_eq!(code(&probe_agent(unresponsive.local_addr().unwrap())), "agent-silent");
+        assert!(start.elapsed() < Duration::from_millis(1400));
     }
 }

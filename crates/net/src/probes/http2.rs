@@ -8,7 +8,7 @@ use h2::client::SendRequest;
 use h2::{Ping, PingPong, Reason};
 use tokio::io::{AsyncRead, AsyncWrite};
 
-/// Holds everything that a check sends.
+/// Large enough for all data that a check sends.
 const SEND_QUEUE_BYTES: usize = 16 * 1024;
 
 pub(super) trait Stream: AsyncRead + AsyncWrite + Unpin {}
@@ -38,7 +38,7 @@ pub(super) async fn health(
     let body = [&[0][..], &(message.len() as u32).to_be_bytes(), &message].concat();
     let mut received = Vec::new();
     with_connection(stream, async |client, _| match unary_call(client, request, body, &mut received).await {
-        // A reset ends the call, but is no failure of the connection.
+        // A stream reset ends the call, but is not a connection failure.
         Err(error) if error.is_reset() => Ok(()),
         result => result,
     })
@@ -91,7 +91,7 @@ async fn with_connection<T>(
             closed = &mut connection => match call.now_or_never() {
                 // The response arrived together with the end of the connection.
                 Some(result) => result,
-                // After an orderly end, only the client has the cause.
+                // After a graceful close, only the client handle has the error.
                 None => Err(closed.and(client.ready().await).err().unwrap_or(Reason::NO_ERROR.into())),
             },
         }
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_status_is_read_from_the_message() {
+    async fn the_grpc_serving_status_is_parsed_from_the_response() {
         for (chunks, expected) in [
             (vec![&[0, 0, 0, 0, 2, 8, 1][..]], Some(1)),
             (vec![&[0, 0, 0, 0, 2, 8, 2]], Some(2)),
@@ -182,7 +182,7 @@ mod tests {
         assert_eq!([varint(0), varint(127), varint(255)], [vec![0], vec![127], vec![0xff, 1]]);
     }
 
-    /// The frames are written out, because the server of `h2` cannot pad them.
+    /// The frames are built by hand, because the `h2` server cannot pad them.
     #[tokio::test]
     async fn padding_is_skipped_and_goaway_aborts_the_call() {
         let frame = |kind, flags, stream, payload: &[u8]| {

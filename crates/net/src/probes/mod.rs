@@ -35,7 +35,6 @@ impl ProbeResult {
         Self { note: Some(note), ..Self::default() }
     }
 
-    /// Adds a reading.
     #[must_use]
     pub fn reading(mut self, name: &str, value: impl ToString) -> Self {
         self.readings.insert(name.to_owned(), value.to_string());
@@ -74,7 +73,7 @@ fn perform_over_network(kind: &ProbeKind) -> ProbeResult {
     }
 }
 
-/// Whether a connection is accepted.
+/// Checks that a TCP connection is accepted.
 fn probe_tcp(address: std::net::SocketAddr) -> ProbeResult {
     match std::net::TcpStream::connect_timeout(&address, PROBE_TIMEOUT) {
         Ok(_) => ProbeResult::good(),

@@ -10,7 +10,7 @@ use super::ProbeResult;
 /// The deadline for a probe that exceeds its own timeout, because it is blocked in a call that has none.
 const HANG_TIMEOUT: Duration = Duration::from_millis(1500);
 
-/// How a machine runs probes.
+/// The functions that run probes on one kind of machine.
 #[derive(Clone, Copy)]
 pub struct Prober {
     pub perform: fn(&ProbeKind) -> ProbeResult,
@@ -60,11 +60,11 @@ struct Worker {
 impl Lane {
     fn start(&mut self, since: Instant) {
         // Discards a late result from an earlier round, which is stale.
-        let late = |worker: &Worker| matches!(worker.results.try_recv(), Err(TryRecvError::Empty));
-        self.is_started = !(self.is_pending && self.worker.as_ref().is_some_and(late));
+        let is_still_running = |worker: &Worker| matches!(worker.results.try_recv(), Err(TryRecvError::Empty));
+        self.is_started = !(self.is_pending && self.worker.as_ref().is_some_and(is_still_running));
         if self.is_started {
-            let known = self.worker.take().filter(|worker| worker.requests.send(since).is_ok());
-            self.worker = known.or_else(|| self.spawn_worker().filter(|worker| worker.requests.send(since).is_ok()));
+            let existing = self.worker.take().filter(|worker| worker.requests.send(since).is_ok());
+            self.worker = existing.or_else(|| self.spawn_worker().filter(|worker| worker.requests.send(since).is_ok()));
             self.is_pending = true;
         }
     }
@@ -87,9 +87,12 @@ impl Lane {
     }
 
     fn report(&mut self, since: Instant) -> ProbeReport {
-        let left = HANG_TIMEOUT.saturating_sub(since.elapsed());
-        let answer =
-            self.worker.as_ref().filter(|_| self.is_started).and_then(|worker| worker.results.recv_timeout(left).ok());
+        let remaining = HANG_TIMEOUT.saturating_sub(since.elapsed());
+        let answer = self
+            .worker
+            .as_ref()
+            .filter(|_| self.is_started)
+            .and_then(|worker| worker.results.recv_timeout(remaining).ok());
         self.is_pending &= answer.is_none();
         let (result, took) = answer.unwrap_or_else(|| ((self.prober.timed_out)(&self.probe.kind), since.elapsed()));
         result.into_report(&self.probe, took)

@@ -18,13 +18,13 @@ use super::{PROBE_TIMEOUT, http};
 use crate::http::{FixedResolver, direct_config};
 use crate::web::{self, TlsFailure, TrustStore};
 
-/// How long a server gets to close its side.
+/// The time to wait for the server to close its side.
 const LINGER: Duration = Duration::from_millis(50);
 const H2: &[u8] = b"h2";
 /// `HealthCheckResponse.ServingStatus`.
 const SERVING: u8 = 1;
 
-/// Why the server fails the check, if it does. Takes at most [`LIMIT`].
+/// Runs the health check. Takes at most [`PROBE_TIMEOUT`].
 ///
 /// It blocks on a runtime of its own, so async code must call it through `spawn_blocking`.
 pub fn check_session(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Result<(), Note> {
@@ -66,8 +66,8 @@ pub fn check_session(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange
     }
 }
 
-/// Connects, completes the TLS handshake if there is one, and closes properly afterwards: servers log an abrupt end.
-/// One deadline covers all steps, so that a server cannot stretch the check by sending slowly.
+/// Connects, optionally with TLS, runs `exchange`, and closes gracefully, because servers log an abrupt close. One
+/// deadline covers all steps, so that a slow server cannot prolong the check.
 fn with_stream<T>(
     address: SocketAddr,
     tls: Option<&Tls>,

@@ -1,4 +1,4 @@
-//! Downloads of any length. Redirects are followed here, because each hop has its own proxy and its own credentials.
+//! Downloads of any size. Redirects are followed manually, because each hop has its own proxy and credentials.
 
 use std::io;
 use std::time::Duration;

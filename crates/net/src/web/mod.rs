@@ -27,18 +27,18 @@ use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// For a platform's health page.
+/// The timeout for a platform's health page.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Follows no redirect and ignores the proxy variables. `answer` limits the wait for a response, `whole` the request.
-pub fn client(answer: Duration, whole: Duration, proxy: Option<&str>) -> io::Result<ureq::Agent> {
+/// A client that follows no redirects and ignores the proxy variables.
+pub fn client(response_timeout: Duration, total_timeout: Duration, proxy: Option<&str>) -> io::Result<ureq::Agent> {
     let config = ureq::Agent::config_builder()
         .proxy(proxy.map(ureq::Proxy::new).transpose().map_err(redact_error)?)
         .max_redirects(0)
         .http_status_as_error(false)
         .timeout_connect(Some(CONNECT_TIMEOUT))
-        .timeout_global(Some(whole))
-        .timeout_recv_response(Some(answer))
+        .timeout_global(Some(total_timeout))
+        .timeout_recv_response(Some(response_timeout))
         .user_agent("quorate");
     Ok(ureq::Agent::with_parts(config.build(), transport::connector(TrustStore::new(&[])), HostsResolver))
 }
@@ -90,11 +90,11 @@ impl Read for IdleTimeoutReader {
 
 /// A TLS configuration that trusts only these CAs.
 pub(crate) fn tls_config_with_roots(pem: &[u8]) -> TlsConfig {
-    let of = |item| match item {
+    let as_certificate = |item| match item {
         Ok(PemItem::Certificate(certificate)) => Some(certificate),
         _ => None,
     };
-    let roots: Vec<Certificate<'static>> = parse_pem(pem).filter_map(of).collect();
+    let roots: Vec<Certificate<'static>> = parse_pem(pem).filter_map(as_certificate).collect();
     TlsConfig::builder().provider(TlsProvider::Rustls).root_certs(RootCerts::new_with_certs(&roots)).build()
 }
 
@@ -103,12 +103,12 @@ pub(crate) fn tls_config_with_roots(pem: &[u8]) -> TlsConfig {
 pub fn fetch_page_unverified(url: &str) -> io::Result<(u16, String)> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
     let config = crate::http::direct_config(PAGE_TIMEOUT).tls_config(tls).build();
-    let answer = resolving_client(config).get(url).call().map_err(|error| match error {
+    let response = resolving_client(config).get(url).call().map_err(|error| match error {
         ureq::Error::Io(error) => error,
         ureq::Error::Rustls(error) => io::Error::other(error),
         other => redact_error(other),
     });
-    answer.map(status_and_excerpt)
+    response.map(status_and_excerpt)
 }
 
 /// Like [`fetch_page_unverified`], but verifies the certificate against the system's CAs.
@@ -116,14 +116,14 @@ pub fn fetch_page_verified(url: &str) -> io::Result<(u16, String)> {
     client(CONNECT_TIMEOUT, 2 * CONNECT_TIMEOUT, None)?.get(url).call().map(status_and_excerpt).map_err(redact_error)
 }
 
-fn status_and_excerpt(mut answer: ureq::http::Response<ureq::Body>) -> (u16, String) {
+fn status_and_excerpt(mut response: ureq::http::Response<ureq::Body>) -> (u16, String) {
     let mut body = Vec::new();
     // Reads the body, because servers log a connection that closes during a response.
-    let _ = answer.body_mut().as_reader().take(1 << 16).read_to_end(&mut body);
-    (answer.status().as_u16(), crate::sanitize_line(&String::from_utf8_lossy(&body)))
+    let _ = response.body_mut().as_reader().take(1 << 16).read_to_end(&mut body);
+    (response.status().as_u16(), crate::sanitize_line(&String::from_utf8_lossy(&body)))
 }
 
-/// Like [`redact_error`], and names the proxy, which may be the cause.
+/// Like [`redact_error`], but adds the proxy's address, because the proxy may be the cause.
 pub fn explain(error: ureq::Error, proxy: Option<&ureq::Proxy>) -> io::Error {
     let error = redact_error(error);
     match proxy.filter(|_| TlsFailure::from_io_error(&error).is_none()) {
@@ -146,16 +146,16 @@ pub fn redact_error(error: ureq::Error) -> io::Error {
 
 /// Resolves a name with the system resolver; `None` on timeout. On Linux it runs `getent`, because the C library's
 /// lookup loads code at run time, which a static binary must avoid.
-pub fn look_up(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
+pub fn look_up(host: &str, timeout: Duration) -> Option<Vec<IpAddr>> {
     // These names always mean the loopback address (RFC 6761).
     let host = if host.ends_with(".localhost") { "127.0.0.1" } else { host };
     if let Ok(address) = host.parse() {
         return Some(vec![address]);
     }
     let addresses: Vec<IpAddr> = if cfg!(target_os = "linux") {
-        getent(host, limit)?.lines().filter_map(|line| line.split_whitespace().next()?.parse().ok()).collect()
+        getent(host, timeout)?.lines().filter_map(|line| line.split_whitespace().next()?.parse().ok()).collect()
     } else {
-        getaddrinfo(host, limit)?
+        getaddrinfo(host, timeout)?
     };
     let mut seen = BTreeSet::new();
     Some(addresses.into_iter().filter(|address| seen.insert(*address)).take(8).collect())
@@ -163,23 +163,23 @@ pub fn look_up(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
 
 /// For macOS, which has no `getent` and no static binaries.
 #[allow(clippy::disallowed_methods, reason = "never called on Linux")]
-fn getaddrinfo(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
+fn getaddrinfo(host: &str, timeout: Duration) -> Option<Vec<IpAddr>> {
     let (host, (sender, found)) = (host.to_owned(), sync_channel(1));
     std::thread::spawn(move || {
         let sockets = (host.as_str(), 0).to_socket_addrs().into_iter().flatten();
         let _ = sender.send(sockets.map(|socket| socket.ip()).collect::<Vec<_>>());
     });
-    found.recv_timeout(limit).ok()
+    found.recv_timeout(timeout).ok()
 }
 
 #[allow(clippy::disallowed_methods, reason = "the only way to the system's resolver from a static binary")]
-fn getent(host: &str, limit: Duration) -> Option<String> {
+fn getent(host: &str, timeout: Duration) -> Option<String> {
     let mut command = Command::new("getent");
     command.args(["ahosts", host]).env("LC_ALL", "C").stdin(Stdio::null()).stderr(Stdio::null());
     let mut child = command.stdout(Stdio::piped()).spawn().ok()?;
     let (pipe, (sender, output)) = (child.stdout.take(), sync_channel(1));
     std::thread::spawn(move || sender.send(pipe.and_then(|pipe| io::read_to_string(pipe).ok())));
-    let printed = output.recv_timeout(limit);
+    let printed = output.recv_timeout(timeout);
     let _ = child.kill();
     let _ = child.wait();
     printed.ok().flatten()

@@ -9,11 +9,11 @@ use wire::platform::{HttpRequest, HttpResponse};
 
 const MAX_BODY: u64 = 4 << 20;
 
-/// Uses a new connection, as a new user would. The certificate is not verified: platforms issue their own, for other names.
-pub fn exchange(request: &HttpRequest, limit: Duration) -> Result<HttpResponse, Note> {
+/// Sends a request on a new connection. The certificate is not verified: platforms issue their own, for other names.
+pub fn exchange(request: &HttpRequest, timeout: Duration) -> Result<HttpResponse, Note> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
     let agent = super::resolving_client(
-        crate::http::direct_config(limit)
+        crate::http::direct_config(timeout)
             .max_response_header_size(64 << 10)
             .input_buffer_size(64 << 10)
             .output_buffer_size(64 << 10)

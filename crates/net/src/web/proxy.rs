@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn exemptions_match_subdomains_networks_and_ports() {
+    fn no_proxy_matches_subdomains_networks_and_ports() {
         let list = "Example.com, .b.test,*.c.test 10.0.0.0/8,192.0.2.1,172.16.*,fd00::/8,::1,d.test:5000,";
         let direct = |list, host: &str| {
             selected(&[("https_proxy", "p.test:1"), ("NO_PROXY", list)], &format!("https://{host}/")).unwrap().is_none()
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn an_invalid_proxy_is_an_error_without_its_password() {
+    fn an_invalid_proxy_url_is_an_error_with_the_password_redacted() {
         for url in ["ftp://me:hunter2@p.test", "http://me:hunter2/x@p.test"] {
             let error = selected(&[("https_proxy", url)], "https://a.test").unwrap_err().to_string();
             assert!(error.contains("https_proxy") && !error.contains("hunter2"), "{error}");

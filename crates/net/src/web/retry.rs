@@ -1,4 +1,4 @@
-//! When to repeat a request, and how long to wait before it.
+//! The retry policy and backoff of HTTP requests.
 
 use std::time::{Duration, Instant, SystemTime};
 
@@ -11,14 +11,14 @@ pub fn is_transient(status: u16) -> bool {
     matches!(status, 408 | 429 | 500 | 502..)
 }
 
-/// The delay that a response asks for, in seconds or as a date.
+/// The delay in the `Retry-After` header, which has seconds or a date.
 pub fn retry_after(headers: &HeaderMap) -> Option<Duration> {
     let value = headers.get("retry-after")?.to_str().ok()?.trim();
     let date = || Some(httpdate::parse_http_date(value).ok()?.duration_since(SystemTime::now()).unwrap_or_default());
     value.parse().ok().map(Duration::from_secs).or_else(date)
 }
 
-/// Exponential backoff. Its clock starts at the first failure, so a request that timed out is still repeated.
+/// Exponential backoff. Its clock starts at the first failure, so a request that timed out is still retried.
 #[derive(Default)]
 pub struct Backoff {
     first_failure: Option<Instant>,

@@ -44,7 +44,7 @@ impl TrustStore {
         Self { certificates, checks_name, ..Self::new(&[]) }
     }
 
-    /// Trusts what HAProxy trusts with the same settings of a route, and nothing else.
+    /// Trusts exactly the certificates that HAProxy trusts for a route with these settings.
     pub(crate) fn for_backend(trust: &Trust) -> Self {
         let pem = match trust {
             Trust::System => system_bundle(),
@@ -113,7 +113,7 @@ impl ServerCertVerifier for TrustStore {
         if self.accepts_any {
             return Ok(ServerCertVerified::assertion());
         }
-        // Installing such a certificate would not help, so it must not be reported as untrusted.
+        // Report an unparsable (X.509 v1) certificate as malformed, not as untrusted: installing it would not help.
         let parsed = ParsedCertificate::try_from(leaf).map_err(|_| CertificateError::BadEncoding)?;
         if self.certificates().iter().any(|trusted| trusted[..] == leaf[..]) {
             check_validity(leaf, now)?;

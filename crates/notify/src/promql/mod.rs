@@ -39,8 +39,8 @@ impl Metrics {
                 let labels = matchers.into_iter().map(|(label, _, value)| (label, value));
                 let labels = labels.chain([(INSTANCE.to_owned(), host.to_string())]).collect();
                 // Older agents export one series for each gateway certificate, all with the same labels.
-                let known = self.latest.entry(metric).or_default().entry(labels).or_insert(value);
-                *known = known.min(value);
+                let stored = self.latest.entry(metric).or_default().entry(labels).or_insert(value);
+                *stored = stored.min(value);
             }
             self.responding.insert(host);
         }
@@ -72,8 +72,8 @@ impl Metrics {
             Expr::Number(value) => return Value::Scalar(*value),
             Expr::Select(selector) => self.select(selector),
             Expr::Rate(selector, window_s) => self.rate(selector, *window_s),
-            Expr::Vector(of) => self.query(of),
-            Expr::Aggregate { function, by, of } => aggregate(*function, by, &self.query(of)),
+            Expr::Vector(operand) => self.query(operand),
+            Expr::Aggregate { function, by, of: operand } => aggregate(*function, by, &self.query(operand)),
             Expr::Binary { operator, on, left, right } => match (self.evaluate(left), self.evaluate(right)) {
                 (Value::Scalar(a), Value::Scalar(b)) => {
                     return Value::Scalar(apply(*operator, a, b, a).unwrap_or(f64::NAN));
@@ -122,10 +122,10 @@ fn aggregate(function: Aggregation, by: &[String], vector: &Vector) -> Vector {
     let mut groups = Vector::new();
     for (labels, value) in vector {
         let value = if function == Aggregation::Count { 1.0 } else { *value };
-        let combine = |known: &mut f64| match function {
-            Aggregation::Sum | Aggregation::Count => *known += value,
-            Aggregation::Min => *known = known.min(value),
-            Aggregation::Max => *known = known.max(value),
+        let combine = |total: &mut f64| match function {
+            Aggregation::Sum | Aggregation::Count => *total += value,
+            Aggregation::Min => *total = total.min(value),
+            Aggregation::Max => *total = total.max(value),
         };
         groups.entry(project(labels, by)).and_modify(combine).or_insert(value);
     }

@@ -52,7 +52,7 @@ pub enum Operator {
     Div,
 }
 
-/// By ascending precedence.
+/// The binary operators, by ascending precedence.
 const OPERATORS: [&[(&str, Operator)]; 5] = {
     use Operator::{Add, And, Div, Eq, Ge, Gt, Le, Lt, Mul, Ne, Or, Sub, Unless};
     [

@@ -23,7 +23,7 @@ use crate::session::Session;
 #[serde(rename_all = "camelCase")]
 pub struct Listing {
     pub backups: Vec<ListedBackup>,
-    /// How far the binary logs continue from them.
+    /// The binary log ranges that follow the backups.
     pub binlogs: Vec<BinlogSpan>,
     pub snapshots: Vec<ListedSnapshot>,
     pub kubernetes_snapshots: Vec<ListedSnapshot>,
@@ -45,13 +45,13 @@ impl<'a> Client<'a> {
         Self::for_snapshots(session, file).await
     }
 
-    /// The same for any backups, which may be etcd snapshots alone.
+    /// Fails before connecting unless the file configures any backups, even only etcd snapshots.
     pub async fn for_snapshots(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
         runner::actions::backup::target_readers(&file.cluster).map_err(not_configured)?;
         Ok(Self { session, file, fleet: session.connect(file).await? })
     }
 
-    /// The same for backups of the shared storage.
+    /// Fails before connecting unless the file configures backups of the shared storage.
     pub async fn for_files(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
         runner::actions::backup::file_backup_hosts(&file.cluster).map_err(not_configured)?;
         Ok(Self { session, file, fleet: session.connect(file).await? })
@@ -63,8 +63,8 @@ impl<'a> Client<'a> {
         secrets.backup.map(|backup| backup.identity).ok_or_else(|| Note::new("backup-no-key").into())
     }
 
-    /// Every key that may open a backup, one per line: those in `key_file`, the cluster's, and those that this machine
-    /// kept from earlier clusters of the same name. The host selects the matching one.
+    /// Every key that may decrypt a backup, one per line: those in `key_file`, the cluster's, and those that this
+    /// machine kept from earlier clusters of the same name. The host selects the matching one.
     pub async fn keys(&mut self, key_file: Option<&Path>) -> Result<Secret, Failure> {
         let mut keys = Vec::from_iter(key_file.map(read_key).transpose()?);
         let kept = keyring::backup_keys(&self.file.directory);
@@ -77,21 +77,21 @@ impl<'a> Client<'a> {
         Ok(Secret::new(keys.iter().map(Secret::expose).collect::<Vec<_>>().join("\n")))
     }
 
-    pub async fn host_for(&mut self, work: HostPurpose) -> Result<Link, runner::Error> {
-        host_for(&self.file.cluster, &mut self.fleet, work).await
+    pub async fn host_for(&mut self, purpose: HostPurpose) -> Result<Link, runner::Error> {
+        host_for(&self.file.cluster, &mut self.fleet, purpose).await
     }
 
     /// Sends a request to a suitable host, and reports its progress.
     pub async fn request(
         &mut self,
-        work: HostPurpose,
+        purpose: HostPurpose,
         request: BackupRequest,
     ) -> Result<(HostName, BackupReply), Failure> {
-        let link = self.host_for(work).await?;
+        let link = self.host_for(purpose).await?;
         self.request_on(link, request).await
     }
 
-    /// The same on a given host.
+    /// Like [`Self::request`], on a given host.
     pub async fn request_on(&self, link: Link, request: BackupRequest) -> Result<(HostName, BackupReply), Failure> {
         let session = self.session;
         let phase = match request {
@@ -118,7 +118,7 @@ impl<'a> Client<'a> {
         Ok(Listing { backups, binlogs, snapshots, kubernetes_snapshots: of_kubernetes, files: vec![] })
     }
 
-    /// Backups on the disk of the data would be lost with it.
+    /// Warns if the backups are on the same disk as the data, because they would be lost with it.
     pub fn warn_of_shared_disk(&self, shared: bool, host: &HostName) {
         if shared {
             self.session.warn_once(Note::new("backup-own-disk").with("host", host));

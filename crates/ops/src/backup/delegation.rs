@@ -22,17 +22,17 @@ pub(super) async fn restore_on_member(
     request: BackupRequest,
 ) -> Result<(HostName, BackupReply), Failure> {
     let (host, link) = (&link.host, &link);
-    let (offers, offered) = watch::channel(false);
+    let (sender, awaits_writer) = watch::channel(false);
     let restore = async {
         let progress = |stage: &str, bytes, total| {
-            offers.send_replace(stage == AWAITS_WRITER);
+            sender.send_replace(stage == AWAITS_WRITER);
             client.session.emit(Event::BackupProgress { host, stage, bytes, total });
         };
         runner::actions::backup::request_with_progress(link, request, progress).await
     };
     let members = client.file.cluster.database_members();
     let links = members.iter().filter_map(|member| client.fleet.links.get(&member.name));
-    let publish = join_all(links.map(|link| keep_publishing(link, offered.clone())));
+    let publish = join_all(links.map(|link| keep_publishing(link, awaits_writer.clone())));
     let restore_and_publish = async {
         tokio::select! {
             reply = restore => reply,
@@ -42,9 +42,10 @@ pub(super) async fn restore_on_member(
     Ok((host.clone(), client.session.phase(Phase::Backup { host: host.clone() }, restore_and_publish).await?))
 }
 
-/// Only the writer acts, and that role can move. The restoring member reports the result, or that no writer has acted.
-async fn keep_publishing(link: &Link, mut offered: watch::Receiver<bool>) {
-    while offered.wait_for(|offered| *offered).await.is_ok() {
+/// Sends `Publish` repeatedly, because only the writer acts on it and that role can move. The restoring member reports
+/// the result, or that no writer has acted.
+async fn keep_publishing(link: &Link, mut awaits_writer: watch::Receiver<bool>) {
+    while awaits_writer.wait_for(|awaits_writer| *awaits_writer).await.is_ok() {
         drop(runner::actions::backup::request_with_progress(link, BackupRequest::Publish, |_, _, _| ()).await);
         tokio::time::sleep(POLL_INTERVAL).await;
     }

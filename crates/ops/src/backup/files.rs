@@ -69,14 +69,14 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     if backup == "latest" {
         let all = request_listing(&mut client, BackupRequest::ListFiles).await?;
         let latest = all.iter().max_by_key(|it| (!it.of_another, it.begun_s));
-        // After a total loss the latest is that of the new, empty cluster.
+        // After a total loss, the latest backup belongs to the new, empty cluster.
         if let Some(other) = all.iter().rfind(|it| it.of_another).filter(|_| latest.is_some_and(|it| !it.of_another)) {
             session.report(Level::Warning, Note::new("files-of-another").with("name", &other.name));
         }
         backup = latest.map_or(backup, |latest| latest.name.clone());
     }
-    let under = options.directory.clone().unwrap_or_else(|| format!("restored-{backup}"));
-    let request = BackupRequest::RestoreFiles { backup: backup.clone(), identity, paths, under };
+    let directory = options.directory.clone().unwrap_or_else(|| format!("restored-{backup}"));
+    let request = BackupRequest::RestoreFiles { backup: backup.clone(), identity, paths, under: directory };
     match client.request(HostPurpose::Files, request).await? {
         (host, BackupReply::FilesRestored { path, missed }) => Ok(Restored { backup, host, path, missed }),
         (host, _) => Err(unexpected_reply(&host)),
@@ -87,8 +87,8 @@ pub(crate) async fn request_listing(
     client: &mut Client<'_>,
     request: BackupRequest,
 ) -> Result<Vec<ListedFiles>, Failure> {
-    let answer = client.request(HostPurpose::Files, request).await;
-    let (host, reply) = answer.map_err(|failure| failure.on_disconnect(Note::new("backup-cut-off")))?;
+    let result = client.request(HostPurpose::Files, request).await;
+    let (host, reply) = result.map_err(|failure| failure.on_disconnect(Note::new("backup-cut-off")))?;
     let BackupReply::Files { backups, own_disk } = reply else { return Err(unexpected_reply(&host)) };
     client.warn_of_shared_disk(own_disk, &host);
     Ok(backups)
@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_stays_inside_the_storage() {
+    fn restore_paths_outside_the_storage_are_refused() {
         for typed in ["app/上传", "./app//上传/", "/grdata/app/上传"] {
             assert_eq!(relative_to_storage(typed, &["/grdata"]).as_deref(), Some("app/上传"));
         }

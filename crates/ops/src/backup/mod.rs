@@ -27,7 +27,7 @@ use crate::session::Session;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct BackupOptions {
-    /// Skip the test restore. An unverified backup does not count as a recent one.
+    /// Skip the test restore. An unverified backup does not count as a recent backup.
     pub no_verify: bool,
     /// Take an etcd snapshot too, even if none is due.
     pub etcd: bool,
@@ -40,7 +40,6 @@ pub struct Taken {
     pub removed: Vec<String>,
 }
 
-/// Backs the database up now.
 pub async fn take(session: &Session, file: &ClusterFile, options: BackupOptions) -> Result<Taken, Failure> {
     let mut client = Client::for_database(session, file).await?;
     let identity = if options.no_verify { None } else { Some(client.key().await?) };
@@ -78,7 +77,7 @@ pub(crate) async fn request_snapshots(session: &Session, file: &ClusterFile) -> 
         .map(drop)
 }
 
-/// Backs up the database and every etcd, as far as the file configures backups for them.
+/// Backs up the database and every etcd for which the file configures backups.
 pub(crate) async fn database_and_etcd(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
     let by_control_plane = !components::backup_control_plane_nodes(&file.cluster).is_empty();
     if by_control_plane {

@@ -27,8 +27,8 @@ pub(super) async fn candidate(client: &mut Client<'_>) -> Result<Option<HostName
         Err(runner::Error::Noted(note)) if note.code == code::BACKUP_LOAD_ELSEWHERE => note.args.get("host").cloned(),
         Err(error) => return Err(error.into()),
     };
-    let able = runner::actions::database::successor(&client.file.cluster, &client.fleet, host.as_deref()).await;
-    able.map(|(_, to)| Some(to)).map_err(|why| cannot_promote(client, why))
+    let successor = runner::actions::database::successor(&client.file.cluster, &client.fleet, host.as_deref()).await;
+    successor.map(|(_, to)| Some(to)).map_err(|why| cannot_promote(client, why))
 }
 
 /// Reports the context separately, so that the failure keeps the code of the cause.
@@ -37,18 +37,18 @@ fn cannot_promote(client: &Client<'_>, why: Note) -> Failure {
     Failure::failed(why)
 }
 
-/// Has `host` restore, promotes it when it asks for that, and switches back afterwards.
+/// Restores on `host`, promotes it when it requests that, and switches back afterwards.
 pub(super) async fn restore_as_primary(
     client: &Client<'_>,
     host: &HostName,
     request: BackupRequest,
 ) -> Result<BackupReply, Failure> {
     let link = client.fleet.links.get(host).ok_or_else(|| unexpected_reply(host))?;
-    let (asks, mut asked) = watch::channel(false);
+    let (sender, mut wants_promotion) = watch::channel(false);
     let restore = async move {
         let progress = |stage: &str, bytes, total| {
             if stage == AWAITS_PROMOTION {
-                asks.send_replace(true);
+                sender.send_replace(true);
             }
             client.session.emit(Event::BackupProgress { host, stage, bytes, total });
         };
@@ -56,19 +56,19 @@ pub(super) async fn restore_as_primary(
     };
     // A started promotion is awaited even if the restore fails, because only a primary can hand its role back.
     let promote = async {
-        asked.wait_for(|asked| *asked).await.ok()?;
+        wants_promotion.wait_for(|wants_promotion| *wants_promotion).await.ok()?;
         Some(switch_to(client, host).await)
     };
     let phase = async {
         match tokio::join!(restore, promote) {
-            (answer, Some(Ok(former))) => {
+            (reply, Some(Ok(former))) => {
                 switch_back(client, host, &former).await;
-                Ok(answer?)
+                Ok(reply?)
             }
             // The reason for the failed promotion is more useful than the restore's error that the host is not the
             // primary.
             (Err(_), Some(Err(why))) => Err(cannot_promote(client, why)),
-            (answer, _) => Ok(answer?),
+            (reply, _) => Ok(reply?),
         }
     };
     client.session.phase(Phase::RestoreAsPrimary { host: host.clone() }, phase).await

@@ -31,7 +31,7 @@ pub struct RestoreOptions {
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
     let (load, until) = (selection::validate(&options.load).map_err(Failure::input)?, options.until.clone());
     runner::actions::backup::backup_hosts(&file.cluster).map_err(not_configured)?;
-    // A promotion names a host to the agents, which know only the applied names.
+    // A promotion sends a host name to the agents, which know only the names in the applied file.
     let (applied, fleet) = boxed(|| session.connect_applied(file, Required::AllHosts, Limits::default())).await?;
     let mut client = Client { session, file: &applied, fleet };
     let identity = client.keys(options.key_file.as_deref()).await?;
@@ -41,8 +41,9 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     }
     let backups = listed?.backups;
     let backup = choose(&options.backup, &until, &backups).map_err(Failure::input)?;
-    if let Some(made) = backups.iter().map(|b| &b.record).find(|r| r.name == backup && r.without_primary) {
-        session.report(Level::Progress, Note::new("restore-may-lack").with("backup", &backup).with("host", &made.host));
+    if let Some(record) = backups.iter().map(|b| &b.record).find(|r| r.name == backup && r.without_primary) {
+        session
+            .report(Level::Progress, Note::new("restore-may-lack").with("backup", &backup).with("host", &record.host));
     }
     let source = Source { backup, until, identity };
     let Some(load) = load else { return source.test(&mut client).await };
@@ -52,7 +53,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     source.load(&mut client, load, promoted).await
 }
 
-/// The state to restore, with the keys that may open its backup.
+/// The backup and recovery target to restore, with the keys that may decrypt the backup.
 pub(crate) struct Source {
     pub backup: String,
     pub until: Until,
@@ -60,12 +61,18 @@ pub(crate) struct Source {
 }
 
 impl Source {
-    fn request(&self, load: Option<Load>, lead: bool) -> BackupRequest {
+    fn request(&self, load: Option<Load>, needs_promotion: bool) -> BackupRequest {
         let Self { backup, until, identity } = self;
-        BackupRequest::Restore { backup: backup.clone(), until: until.clone(), identity: identity.clone(), load, lead }
+        BackupRequest::Restore {
+            backup: backup.clone(),
+            until: until.clone(),
+            identity: identity.clone(),
+            load,
+            lead: needs_promotion,
+        }
     }
 
-    /// Restores into a scratch instance only, which spares the host that takes writes.
+    /// Restores into a scratch instance only, which puts no load on the writer.
     pub async fn test(&self, client: &mut Client<'_>) -> Result<Restored, Failure> {
         client.session.checkpoint()?;
         parse_restore_reply(
@@ -74,7 +81,7 @@ impl Source {
         )
     }
 
-    /// Has the host that will restore check the request. Returns that host if it must be promoted for the load.
+    /// Validates the request on the host that will restore. Returns that host if it must be promoted for the load.
     pub async fn check(&self, client: &mut Client<'_>, load: &Load) -> Result<Option<HostName>, Failure> {
         let promoted = promotion::candidate(client).await?;
         let link = match &promoted {
@@ -100,31 +107,31 @@ impl Source {
         client.session.checkpoint()?;
         let if_disconnected = Note::new("restore-cut-off").with("what", names(&load).1);
         let request = self.request(Some(load), promoted.is_some());
-        let answer = match promoted {
+        let result = match promoted {
             Some(host) => promotion::restore_as_primary(client, &host, request).await.map(|reply| (host, reply)),
             None if client.file.cluster.database.as_ref().is_some_and(|it| it.mode.is_multi_primary()) => {
-                // The restoring member would do that too, but it may not be the writer.
+                // The restoring member would also finish the swap, but it may not be the writer.
                 finish_interrupted_swap(client).await;
                 let link = client.host_for(HostPurpose::Writing).await?;
                 delegation::restore_on_member(client, link, request).await
             }
             None => client.request(HostPurpose::Writing, request).await,
         };
-        parse_restore_reply(answer, if_disconnected)
+        parse_restore_reply(result, if_disconnected)
     }
 }
 
 fn parse_restore_reply(
-    answer: Result<(HostName, BackupReply), Failure>,
+    reply: Result<(HostName, BackupReply), Failure>,
     if_disconnected: Note,
 ) -> Result<Restored, Failure> {
-    match answer.map_err(|failure| failure.on_disconnect(if_disconnected))? {
+    match reply.map_err(|failure| failure.on_disconnect(if_disconnected))? {
         (_, BackupReply::Restored(restored)) => Ok(restored),
         (host, _) => Err(unexpected_reply(&host)),
     }
 }
 
-/// Tables reject writes during an interrupted swap, so that must not wait until the backups are reachable again.
+/// Tables reject writes during an interrupted swap, so the swap is finished even if the backups are unreachable.
 async fn finish_interrupted_swap(client: &Client<'_>) {
     for link in client.file.cluster.database_members().iter().filter_map(|host| client.fleet.links.get(&host.name)) {
         match runner::actions::backup::request_with_progress(link, BackupRequest::Settle, |_, _, _| ())
@@ -174,20 +181,20 @@ pub fn recovery_target(until: &Until) -> Note {
     }
 }
 
-/// What is loaded, by its names in the backup and in the live database.
+/// The names of the loaded schemas or tables, in the backup and in the live database.
 fn names(load: &Load) -> (String, String) {
-    let whole = load.piece.schemas().into_iter().map(|(schema, under)| (schema.to_owned(), under.to_owned()));
+    let schemas = load.piece.schemas().into_iter().map(|(schema, new_name)| (schema.to_owned(), new_name.to_owned()));
     let (from, to): (Vec<_>, Vec<_>) = match &load.piece {
         LoadScope::Tables(tables) => {
-            let named = |t: &LoadTable| (format!("{}.{}", t.schema, t.table), format!("{}.{}", t.schema, t.under));
-            tables.iter().map(named).unzip()
+            let qualified = |t: &LoadTable| (format!("{}.{}", t.schema, t.table), format!("{}.{}", t.schema, t.under));
+            tables.iter().map(qualified).unzip()
         }
-        _ => whole.unzip(),
+        _ => schemas.unzip(),
     };
     (from.join(", "), to.join(", "))
 }
 
-/// The backup of that name, or the one that `latest` means; otherwise why there is none.
+/// The backup with that name, or the one that `latest` resolves to.
 fn choose(name: &str, until: &Until, backups: &[ListedBackup]) -> Result<String, Note> {
     let found = match name {
         "latest" => backup::latest(until, backups),

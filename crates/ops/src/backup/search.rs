@@ -74,7 +74,7 @@ fn filter(options: &SearchOptions) -> Result<SearchFilter, Note> {
     if let Some(name) = schema.iter().chain(&table).find(|name| !(1..=MAX_NAME).contains(&name.chars().count())) {
         return Err(Note::new("search-bad-name").with("value", printable(name)).with("max", MAX_NAME));
     }
-    // Binary logs have whole seconds.
+    // Binary log timestamps have a resolution of one second.
     let (since_s, before_s) = (options.since_ms.map(|ms| ms / 1000), options.until_ms.map(|ms| ms / 1000 + 1));
     Ok(SearchFilter { schema, table, since_s, before_s, limit: options.limit })
 }
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn a_table_may_name_its_schema() {
+    fn a_table_filter_may_be_qualified_with_its_schema() {
         for (schema, table, expected) in [
             (None, "shop.orders", (some("shop"), some("orders"))),
             (None, "`shop`.`orders`", (some("shop"), some("orders"))),

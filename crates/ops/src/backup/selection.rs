@@ -8,7 +8,7 @@ const RESTORED_SUFFIX: &str = "_restored";
 /// MariaDB's limit for names, in characters.
 const MAX_NAME: usize = 64;
 
-/// What to load into the live database. The default is nothing.
+/// The schemas or tables to load into the live database. The default is none.
 #[derive(Clone, Debug, Default)]
 pub struct LoadSelection {
     pub schemas: Vec<String>,
@@ -21,18 +21,18 @@ pub struct LoadSelection {
 }
 
 impl LoadSelection {
-    /// The check with which a restore starts.
+    /// Validates the selection, as a restore does first.
     pub fn check(&self) -> Result<(), Note> {
         validate(self).map(drop)
     }
 }
 
 pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> {
-    let wrong = |code: &str, value: &str| Note::new(code).with("value", value);
+    let invalid = |code: &str, value: &str| Note::new(code).with("value", value);
     let schema = |name: &str| {
         let system = model::SYSTEM_SCHEMAS.iter().chain([&model::OWN_SCHEMA]).any(|s| s.eq_ignore_ascii_case(name));
-        let fine = model::is_database_name(name, MAX_NAME) && !system;
-        if fine { Ok(name.to_owned()) } else { Err(wrong("backup-bad-schema", name)) }
+        let is_valid = model::is_database_name(name, MAX_NAME) && !system;
+        if is_valid { Ok(name.to_owned()) } else { Err(invalid("backup-bad-schema", name)) }
     };
     if selection.tables.len().max(selection.schemas.len()) > 1 && selection.new_name.is_some() {
         return Err(Note::new("backup-one-name"));
@@ -56,18 +56,18 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
     }
     let mut tables: Vec<LoadTable> = Vec::new();
     for text in &selection.tables {
-        let (of, table) = parts(text).ok_or_else(|| wrong("backup-bad-table", text))?;
+        let (schema_name, table) = parts(text).ok_or_else(|| invalid("backup-bad-table", text))?;
         let under = match &selection.new_name {
             Some(name) => name.clone(),
             None if selection.replace => table.clone(),
             None => format!("{table}{RESTORED_SUFFIX}"),
         };
         if let Some(name) = [&table, &under].into_iter().find(|n| !model::is_database_name(n, MAX_NAME)) {
-            return Err(wrong("backup-bad-table", name));
+            return Err(invalid("backup-bad-table", name));
         }
-        let one = LoadTable { schema: schema(&of)?, table, under };
-        if !tables.contains(&one) {
-            tables.push(one);
+        let entry = LoadTable { schema: schema(&schema_name)?, table, under };
+        if !tables.contains(&entry) {
+            tables.push(entry);
         }
     }
     let piece = (!tables.is_empty()).then_some(LoadScope::Tables(tables));
@@ -105,7 +105,7 @@ mod tests {
     use super::parts;
 
     #[test]
-    fn a_table_is_named_as_in_sql() {
+    fn qualified_table_names_are_parsed_with_sql_backtick_quoting() {
         let both = |text| parts(text).map(|(schema, table)| format!("{schema}|{table}"));
         for (text, expected) in
             [("a.b", "a|b"), ("web-shop.订单", "web-shop|订单"), ("`a.b`.`c``d`", "a.b|c`d"), ("a.`b.c`", "a|b.c")]

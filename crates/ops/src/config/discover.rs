@@ -1,7 +1,7 @@
 //! Finds the cluster state from the address of any one host, without a cluster file.
 //!
 //! Only control hosts store the state. Every host lists the others in `/etc/hosts`, so any of them leads to a control
-//! host. The file found there names all control hosts, which are then asked too: one copy may be outdated.
+//! host. The file found there lists all control hosts, which are then queried too, because one copy may be outdated.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -45,12 +45,12 @@ pub async fn read_through(session: &Session, login: &Login) -> Result<Revisions,
 async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure> {
     let entry = target(session, login).await?;
     let staging = Staging(session.settings.state_directory.join(runner::unique::name(".first-contact")));
-    let (checked_in, mut fleet) = first_contact(session, &entry, &staging).await?;
+    let (trust_directory, mut fleet) = first_contact(session, &entry, &staging).await?;
     let (name, peers) = membership(&fleet, &entry).await?;
     let directory = session.settings.state_directory.join(&name);
-    if checked_in == staging.0 {
+    if trust_directory == staging.0 {
         let trust = Trust::open(directory.join(KNOWN_HOSTS), OnUnknownKey::Refuse)?;
-        trust.import(&checked_in.join(KNOWN_HOSTS))?;
+        trust.import(&trust_directory.join(KNOWN_HOSTS))?;
     }
 
     let search = Search { session, entry: &entry, cluster: &name, directory: &directory };
@@ -94,7 +94,7 @@ async fn target(session: &Session, login: &Login) -> Result<Target, Failure> {
     crate::secrets::ssh_target(session, &host).await
 }
 
-/// Holds the pinned keys until the cluster's name is known. No cluster name begins with a dot.
+/// A temporary directory for pinned host keys until the cluster's name is known. No cluster name begins with a dot.
 struct Staging(PathBuf);
 
 impl Drop for Staging {
@@ -110,7 +110,7 @@ async fn first_contact(session: &Session, entry: &Target, staging: &Staging) -> 
     for directory in pinning_directories(&session.settings.state_directory, entry)? {
         match connect_entry(session, entry, &directory).await {
             Ok(fleet) => return Ok((directory, fleet)),
-            // The key was accepted, and the login was refused.
+            // The host key was accepted, but the login was refused.
             Err(failure) if failure.kind != Kind::Failed => return Err(failure),
             Err(failure) => refusal = refusal.or(Some(failure)),
         }
@@ -193,7 +193,7 @@ impl Search<'_> {
         Err(failed.explain(Note::new("config-no-control-host").with("host", &self.entry.host)).into())
     }
 
-    /// A host that cannot be used is absent. If none is reachable from here, the first host serves as their bastion.
+    /// Unusable hosts are recorded as absent. If none is directly reachable, the first host serves as their bastion.
     async fn connect(&self, targets: Vec<Target>) -> Result<Fleet, Failure> {
         let direct = self.attempt(&targets).await?;
         let unroutable =
@@ -202,8 +202,9 @@ impl Search<'_> {
             return Ok(direct);
         }
         let bastion = Some(Box::new(self.entry.clone()));
-        let behind: Vec<_> = targets.into_iter().map(|target| Target { bastion: bastion.clone(), ..target }).collect();
-        let forwarded = self.attempt(&behind).await?;
+        let via_bastion: Vec<_> =
+            targets.into_iter().map(|target| Target { bastion: bastion.clone(), ..target }).collect();
+        let forwarded = self.attempt(&via_bastion).await?;
         Ok(if forwarded.links.is_empty() { direct } else { forwarded })
     }
 
@@ -235,10 +236,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_hosts_are_found_in_the_block_that_apply_writes() {
+    fn peers_are_parsed_from_the_managed_etc_hosts_block() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let at = components::HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &wire::Facts::default() };
-        let resources = components::by_id("names").unwrap().desired(at);
+        let host_facts =
+            components::HostFacts { cluster: &cluster, host: &cluster.hosts[0], facts: &wire::Facts::default() };
+        let resources = components::by_id("names").unwrap().desired(host_facts);
         let [wire::Resource::Block { content, .. }] = resources.as_slice() else { panic!("{resources:?}") };
         let foreign = "127.0.1.1 node1.demo node1\n10.0.0.9 nas.lan nas\n# 10.0.0.8 old.demo old\n";
         let expected: Vec<_> = cluster.hosts.iter().map(|host| (host.name.to_string(), host.address)).collect();

@@ -1,10 +1,10 @@
-//! Login errors for an operator without a cluster file: their hints name options instead of the file's keys.
+//! Login errors for an operator without a cluster file: their hints refer to CLI options instead of the file's keys.
 
 use wire::Note;
 
 use crate::failure::{Failure, Reason};
 
-/// Each note that names a key of the cluster file, and its replacement, which takes the same arguments.
+/// Each note that refers to a key of the cluster file, and its replacement, which takes the same arguments.
 fn replacements() -> [(Note, Note); 5] {
     [
         (Note::new("ssh-key-missing"), Note::new("config-ssh-key-missing")),

@@ -1,7 +1,7 @@
 //! The applied cluster file and its earlier revisions, read from the control hosts.
 //!
 //! Reading never records a revision as the base of the operator's next edit. Their file may be older than the revision
-//! that they have only looked at, and `apply` must still refuse it.
+//! that they have only viewed, and `apply` must still refuse it.
 
 mod discover;
 mod hints;
@@ -33,7 +33,7 @@ pub struct Revisions {
     pub current: Revision,
     /// Newest first.
     pub earlier: Vec<Revision>,
-    /// The control hosts that did not answer. They may have revisions that the others lack.
+    /// The control hosts that did not respond. They may have revisions that the others lack.
     pub unreachable: BTreeMap<HostName, Note>,
 }
 
@@ -79,7 +79,7 @@ pub async fn read(session: &Session, file: &ClusterFile) -> Result<Revisions, Fa
     collect(&mut fleet, &states).await
 }
 
-/// Each host's copy of the cluster state. A host that cannot read its copy is absent from now on.
+/// Each host's copy of the cluster state. A host that cannot read its copy is marked as absent.
 pub(crate) async fn states(fleet: &mut Fleet) -> BTreeMap<HostName, ClusterState> {
     let mut states = BTreeMap::new();
     for (host, record) in fleet.call_all(STATE_TIMEOUT, |_| Some(call::kept())).await {
@@ -126,7 +126,7 @@ fn earlier(mut found: Vec<Revision>, current: u64) -> Vec<Revision> {
     found
 }
 
-/// Warns if a revision names an SSH key file that this machine lacks, as the file of another operator often does.
+/// Warns if a revision refers to an SSH key file that this machine lacks, as another operator's file often does.
 pub fn missing_key(session: &Session, revision: &Revision) -> Option<Note> {
     let Cluster { hosts, .. } = model::parse(&revision.file).ok()?;
     hosts.iter().find_map(|host| match &host.ssh.auth {

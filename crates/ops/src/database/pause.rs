@@ -24,7 +24,7 @@ use crate::preview::Level;
 use crate::session::Session;
 
 const METRICS_TIMEOUT: Duration = Duration::from_secs(20);
-/// For agents that were just started.
+/// The time that a newly started agent may need to respond.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Returns the host that stays the writer. From then on, the agents can be stopped.
@@ -80,15 +80,15 @@ async fn pin(cluster: &Cluster, fleet: &Fleet, writer: &HostName) -> Result<(), 
     if agents.writer() == Some(writer) { Ok(()) } else { Err(unconfirmed()) }
 }
 
-/// Returns the hosts that keep their marker until this is repeated. Stopped agents are refused without `force`, because
-/// clients depend on them again afterwards.
+/// Returns the hosts that keep their marker until the next `resume`. Without `force`, it fails if an agent is stopped,
+/// because clients depend on the agents again afterwards.
 pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Result<Vec<HostName>, Failure> {
     let (cluster, fleet) = connect(session, file).await?;
     if !cluster.database_members().iter().any(|host| fleet.links.contains_key(&host.name)) {
         return Err(Note::new("no-host-reached").into());
     }
     if !force && runner::actions::pause::is_paused(&cluster, &fleet).await {
-        // A restarted agent needs a moment to confirm its writer, but a lost writer must not delay the failover.
+        // A restarted agent needs time to confirm its writer, but a lost writer must not delay the failover.
         let lacks_member = cluster.database_members().iter().any(|host| fleet.absent.contains_key(&host.name));
         let ready = |it: &Agents| it.stopped().is_empty() && (lacks_member || it.writer().is_some());
         let agents = Agents::poll_until(&cluster, &fleet, ready).await;
@@ -103,12 +103,12 @@ pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Resul
 
 /// Clears the markers, and returns the hosts on which that failed.
 pub(super) async fn finish_resume(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Vec<HostName> {
-    let missed = mark(cluster, fleet, None).await;
+    let failures = mark(cluster, fleet, None).await;
     session.report(Level::Info, Note::new("pause-ended"));
-    for (host, why) in &missed {
+    for (host, why) in &failures {
         session.report(Level::Notice, Note::new("resume-missed").with("host", host).with_note("why", why));
     }
-    missed.into_keys().collect()
+    failures.into_keys().collect()
 }
 
 async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
@@ -119,7 +119,7 @@ async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> R
     let failed = |why: Note| Note::new("resume-not-recorded").with_note("why", &why);
     let record = Replicas::new(cluster, &members).record().ok_or_else(|| failed(Note::new("db-no-primary")))?;
     let primary = HostName::from(record.primary.as_str());
-    // The order also cancels a pause that is not in the record yet.
+    // The command also cancels a pause that is not in the record yet.
     match send_command(fleet, &primary, AgentRequest::Resume {}).await {
         Err(why) if record.paused => return Err(failed(fleet.absent.get(&primary).cloned().unwrap_or(why))),
         _ => {}
@@ -132,8 +132,9 @@ async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> R
         let waiting = Note::new("resume-waiting").with("host", &primary).with("seconds", FAILOVER_TIMEOUT.as_secs());
         session.report(Level::Progress, waiting);
     }
-    let took = poll_until(cluster, fleet, FAILOVER_TIMEOUT, resumed).await;
-    took.map(drop)
+    let elapsed = poll_until(cluster, fleet, FAILOVER_TIMEOUT, resumed).await;
+    elapsed
+        .map(drop)
         .ok_or_else(|| failed(Replicas::new(cluster, &members).timeout_error(&primary, FAILOVER_TIMEOUT.as_secs())))
 }
 
@@ -216,7 +217,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pause_is_refused_while_a_participant_is_unreachable() {
+    fn a_pause_is_refused_while_a_database_host_is_unreachable() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let absent = |host: &str| BTreeMap::from([(HostName::from(host), Note::new("no-host-reached"))]);
         let refusal = Note::new("pause-needs-hosts").with("hosts", "node1");

@@ -22,7 +22,7 @@ use crate::failure::Failure;
 use crate::preview::Level;
 use crate::session::Session;
 
-/// After this, the operator is told why the positions take long.
+/// The delay before reporting that reading the Galera positions is slow.
 const SLOW_NOTICE_DELAY: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Serialize)]
@@ -33,13 +33,12 @@ pub struct DatabaseStatus {
     /// The number of additional host failures that the database tolerates.
     pub margin: Option<usize>,
     pub notes: Vec<Note>,
-    /// The notes again, if the database is down.
+    /// A copy of `notes` if the database is down.
     pub unserved: Vec<Note>,
     /// The faults of the components that the database depends on.
     pub problems: Vec<(HostName, Note)>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub transfers: Vec<Note>,
-    /// The import that has not finished yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub import: Option<wire::database::import::Status>,
     /// The database hosts that did not answer. The topology has the same notes.
@@ -121,7 +120,7 @@ pub enum ServerState {
     Unreachable,
 }
 
-/// The status of the database as it was applied last.
+/// The status of the database, according to the last applied cluster file.
 pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseStatus, Failure> {
     let (applied, mut fleet) = session.connect_applied(file, Required::AnyHost, super::LIMITS).await?;
     let status = observe(session, &applied.cluster, &mut fleet).await?;
@@ -133,7 +132,7 @@ pub async fn status(session: &Session, file: &ClusterFile) -> Result<DatabaseSta
     }
 }
 
-/// Whether a replica became synchronous between the probes and the reading of the record.
+/// Whether the problems are stale: a replica became synchronous after the probes, but before the record was read.
 fn predates(problems: &[(HostName, Note)], record: Option<&RecordSummary>) -> bool {
     let lacks_replica = |note: &Note| {
         [wire::code::REPLICATION_ASYNCHRONOUS, wire::code::REPLICATION_NOT_SYNCHRONOUS].contains(&&*note.code)
@@ -187,16 +186,16 @@ fn distinct_problems(
 async fn replication(
     cluster: &Cluster,
     fleet: &Fleet,
-    needed: &[ComponentHealth],
+    dependencies: &[ComponentHealth],
     notes: &[Note],
 ) -> (Topology, BTreeMap<HostName, Note>) {
-    let (statuses, silent) = runner::actions::database::statuses(cluster, fleet).await;
+    let (statuses, unreachable) = runner::actions::database::statuses(cluster, fleet).await;
     let replicas = Replicas::new(cluster, &statuses);
     let record = replicas.record();
     let no_failover = notes.iter().any(|note| note.code == wire::NO_FAILOVER);
     let works = |component: &str, host: &HostName| {
         // The members of a read-only etcd fail their probes, but still vote.
-        let failed = !no_failover && needed.iter().any(|c| c.component == component && c.failed.contains(host));
+        let failed = !no_failover && dependencies.iter().any(|c| c.component == component && c.failed.contains(host));
         !failed && !fleet.absent.contains_key(host)
     };
     let if_lost = |host: &HostName| {
@@ -209,7 +208,10 @@ async fn replication(
         replicas.if_lost(host, cluster, &works)
     };
     let hosts = replicas.all().map(|(host, status)| {
-        (host.clone(), Replica { status: status.cloned(), silent: silent.get(host).cloned(), if_lost: if_lost(host) })
+        (
+            host.clone(),
+            Replica { status: status.cloned(), silent: unreachable.get(host).cloned(), if_lost: if_lost(host) },
+        )
     });
     let (primary, hosts) = (replicas.primary().cloned(), hosts.collect());
     let status = ReplicationStatus {
@@ -219,17 +221,17 @@ async fn replication(
         durability: replicas.durability(),
         blocks: replicas.blocks(),
     };
-    (Topology::Replication(status), silent)
+    (Topology::Replication(status), unreachable)
 }
 
 async fn servers(
     session: &Session,
     cluster: &Cluster,
     fleet: &Fleet,
-    galera: bool,
+    is_galera: bool,
 ) -> (Topology, BTreeMap<HostName, Note>) {
     let mut positions = std::pin::pin!(runner::actions::database::positions(cluster, fleet, query::galera().into()));
-    let (facts, silent) = match tokio::time::timeout(SLOW_NOTICE_DELAY, &mut positions).await {
+    let (facts, unreachable) = match tokio::time::timeout(SLOW_NOTICE_DELAY, &mut positions).await {
         Ok(answers) => answers,
         Err(_) => {
             session.report(Level::Progress, Note::new("db-reading-positions"));
@@ -238,25 +240,25 @@ async fn servers(
     };
     let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
     let position = |host: &HostName| view.fact(host, &query::galera());
-    let joining = galera && starting_members_are_joining(&facts.keys().filter_map(position).collect::<Vec<_>>());
+    let joining = is_galera && starting_members_are_joining(&facts.keys().filter_map(position).collect::<Vec<_>>());
     let server = |host: &HostName| Server {
-        state: match position(host).map_or(ServerState::Unreachable, |position| state_of(position, galera)) {
+        state: match position(host).map_or(ServerState::Unreachable, |position| state_of(position, is_galera)) {
             ServerState::Starting if joining => ServerState::Joining,
             state => state,
         },
-        uuid: position(host).filter(|_| galera).and_then(|position| position.uuid.clone()),
-        seqno: position(host).filter(|_| galera).and_then(galera_advice::seqno),
-        silent: silent.get(host).cloned(),
+        uuid: position(host).filter(|_| is_galera).and_then(|position| position.uuid.clone()),
+        seqno: position(host).filter(|_| is_galera).and_then(galera_advice::seqno),
+        silent: unreachable.get(host).cloned(),
     };
     let hosts = cluster.database_members().iter().map(|host| (host.name.clone(), server(&host.name))).collect();
-    if !galera {
-        return (Topology::Single { hosts }, silent);
+    if !is_galera {
+        return (Topology::Single { hosts }, unreachable);
     }
-    // A member that lags may still name the previous writer.
+    // A member that lags may still report the previous writer.
     let latest = facts.keys().filter_map(position).filter(|it| it.primary).max_by_key(|it| it.seqno);
     let writer = latest.and_then(|position| position.writer.as_deref()).map(HostName::from);
-    let recovery = galera_advice::recovery(view, &silent);
-    (Topology::Galera(Box::new(GaleraStatus { writer, hosts, recovery })), silent)
+    let recovery = galera_advice::recovery(view, &unreachable);
+    (Topology::Galera(Box::new(GaleraStatus { writer, hosts, recovery })), unreachable)
 }
 
 /// A joiner may accept no connections during its state transfer, so only its donor can show the transfer. A backup also
@@ -266,10 +268,10 @@ fn starting_members_are_joining(positions: &[&GaleraPosition]) -> bool {
     positions.iter().any(|it| state_of(it, true) == ServerState::Donor && it.cluster_size >= members)
 }
 
-fn state_of(position: &GaleraPosition, galera: bool) -> ServerState {
+fn state_of(position: &GaleraPosition, is_galera: bool) -> ServerState {
     if position.running {
         return match position.local_state.as_deref().unwrap_or_default() {
-            _ if !galera => ServerState::Running,
+            _ if !is_galera => ServerState::Running,
             "Inconsistent" => ServerState::Inconsistent,
             // A joiner reports a non-primary component for the whole transfer.
             state if state.ends_with("State Transfer") => ServerState::Joining,
@@ -281,7 +283,7 @@ fn state_of(position: &GaleraPosition, galera: bool) -> ServerState {
     }
     match position {
         GaleraPosition { unit_active: true, .. } => ServerState::Starting,
-        _ if !galera => ServerState::Stopped,
+        _ if !is_galera => ServerState::Stopped,
         GaleraPosition { given_up: true, .. } => ServerState::Invalidated,
         GaleraPosition { formed: false, .. } => ServerState::Empty,
         GaleraPosition { crashed: true, .. } => ServerState::Crashed,
@@ -301,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_is_described_by_its_own_state_or_else_by_its_files() {
+    fn server_state_comes_from_wsrep_state_or_else_from_the_data_files() {
         let stopped = || GaleraPosition { formed: true, ..GaleraPosition::default() };
         let running = |primary, state: &str| GaleraPosition {
             running: true,
@@ -348,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn each_problem_is_listed_once_and_a_joiner_is_not_called_stopped() {
+    fn problems_are_deduplicated_and_a_joiner_is_not_reported_as_down() {
         let faults = [
             ("node2", "database-silent"),
             ("node2", "probe-hangs"),
@@ -363,7 +365,7 @@ mod tests {
     }
 
     #[test]
-    fn the_json_of_a_replicated_database_keeps_its_released_fields() {
+    fn replication_status_json_is_backward_compatible() {
         let replica = Replica { status: None, silent: None, if_lost: Note::new("db-fate-no-failover") };
         let hosts = [("node1".into(), replica)].into();
         let status = DatabaseStatus {

@@ -1,5 +1,5 @@
-//! Compares the tables of every replica with the primary's, or of every Galera member with the majority's. A single server
-//! is checked only for damage.
+//! Compares the tables of every replica with the primary's, or of every Galera member with the majority's. A single
+//! server is checked only for damage.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn a_difference_outweighs_a_missing_result() {
+    fn a_difference_takes_precedence_over_a_missing_result() {
         let identical = || Some(Verification::default());
         let skipped = Verification { skipped: vec!["shop.log".to_owned()], ..Verification::default() };
         for (results, expected) in [
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn the_json_keeps_its_released_fields() {
+    fn comparison_json_is_backward_compatible() {
         let result = json!({ "identical": 0, "different": ["shop.orders"], "skipped": [], "error": null });
         assert_eq!(
             json!(replicas([Some(different()), None])),

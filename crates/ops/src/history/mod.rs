@@ -20,7 +20,7 @@ use crate::preview::Level;
 use crate::session::Session;
 
 const DEFAULT_PERIOD_MS: i64 = 30 * DAY_MS;
-/// About this many records make one entry, because each recorder writes its own views.
+/// About this many records yield one entry, because each recorder writes its own views.
 const RECORDS_PER_ENTRY: u64 = 10;
 const FOLLOW_INTERVAL: Duration = Duration::from_secs(1);
 const RECONNECT_INTERVAL: Duration = Duration::from_secs(10);
@@ -48,7 +48,7 @@ pub async fn read(session: &Session, file: &ClusterFile, filter: &Filter) -> Res
     read_connected(session, applied, fleet, filter).await
 }
 
-/// The same over connections that exist already.
+/// Like [`read`], but uses existing connections.
 pub(crate) async fn read_connected(
     session: &Session,
     applied: ClusterFile,
@@ -61,7 +61,7 @@ pub(crate) async fn read_connected(
 }
 
 async fn select(session: &Session, reader: &mut Reader, filter: &Filter) -> Result<Timeline, Failure> {
-    // The day before shows what was already down, and who held each role.
+    // The previous day provides the initial state: ongoing outages and the holder of each role.
     let first_day = filter.since_ms.map_or(0, |since_ms| day_of(since_ms) - 1);
     reader.index(session, first_day).await?;
     let expanded = filter.clone().expanded(reader.cluster());
@@ -82,7 +82,8 @@ async fn select(session: &Session, reader: &mut Reader, filter: &Filter) -> Resu
     Ok(timeline)
 }
 
-/// A name that is not in the cluster file is valid if the history has it, as that of a removed host.
+/// Called only for an empty result, because the history may contain names that the cluster file lacks, such as removed
+/// hosts.
 fn require_known_names(reader: &Reader, filter: &Filter) -> Result<(), Failure> {
     let cluster = reader.cluster();
     if let Some(host) = filter.hosts.iter().find(|host| cluster.host(&host.as_str().into()).is_none()) {
@@ -101,7 +102,7 @@ fn require_known_names(reader: &Reader, filter: &Filter) -> Result<(), Failure> 
     Err(Failure::input(Note::new("history-unknown-component").with("name", name).with("names", names)))
 }
 
-/// The period ends now and lasts thirty days, unless the filter says otherwise.
+/// The period ends now and lasts thirty days, unless the filter overrides that.
 pub async fn availability(session: &Session, file: &ClusterFile, filter: &Filter) -> Result<Report<Period>, Failure> {
     let mut reader = Reader::connect(session, file).await?;
     reader.index(session, 0).await?;
@@ -115,7 +116,7 @@ pub async fn availability(session: &Session, file: &ClusterFile, filter: &Filter
     Ok(reader.report(Period { since_ms, until_ms, capabilities }))
 }
 
-/// Passes on the selected entries and then each new one, until `deliver` returns `false` or the session is cancelled.
+/// Delivers the selected entries and then each new one, until `deliver` returns `false` or the session is cancelled.
 /// Hosts that become unreachable are reported, and read again when they return.
 pub async fn follow(
     session: &Session,
@@ -128,7 +129,7 @@ pub async fn follow(
     let first_ms = events.first().map_or(reader.now_ms, |entry| entry.at_ms);
     let mut follower = Follower::new(if truncated { first_ms } else { 0 });
     let filter = Filter { limit: None, ..filter.clone() }.expanded(reader.cluster());
-    let (mut connected, mut absent) = (Instant::now(), BTreeMap::new());
+    let (mut connected_at, mut absent) = (Instant::now(), BTreeMap::new());
     loop {
         let before = std::mem::replace(&mut absent, reader.unreachable());
         for (host, error) in absent.iter().filter(|(host, _)| !before.contains_key(*host)) {
@@ -138,9 +139,9 @@ pub async fn follow(
             return Ok(());
         }
         tokio::time::sleep(FOLLOW_INTERVAL).await;
-        if !absent.is_empty() && connected.elapsed() >= RECONNECT_INTERVAL {
+        if !absent.is_empty() && connected_at.elapsed() >= RECONNECT_INTERVAL {
             reader.reconnect(session, file).await;
-            connected = Instant::now();
+            connected_at = Instant::now();
         }
         follower.forget_before(reader.now_ms - DAY_MS);
         let first_day = day_of(reader.now_ms) - 2;

@@ -1,4 +1,5 @@
-//! Fetches the hosts' records. The copies of a day are compared by their digests, and each distinct one is fetched once.
+//! Fetches the hosts' records. The copies of a day are compared by their digests, and each distinct one is fetched
+//! once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
@@ -23,7 +24,7 @@ const INDEX_TIMEOUT: Duration = Duration::from_secs(5);
 const READ_TIMEOUT: Duration = Duration::from_secs(20);
 /// Several requests keep the hosts and this machine busy at the same time, and each reply small.
 const RECORDS_PER_REQUEST: u64 = 5000;
-/// More than a host reads of one day.
+/// Exceeds the size limit that hosts apply to one day's records.
 const MAX_DAY_BYTES: u64 = 40 << 20;
 const NOTABLE_SKEW_MS: u64 = 60_000;
 
@@ -48,7 +49,7 @@ impl Reader {
         Self { applied, fleet, indexes: BTreeMap::new(), loaded: BTreeMap::new(), now_ms: 0 }
     }
 
-    /// Keeps the current connections if it fails.
+    /// Keeps the current connections on failure.
     pub async fn reconnect(&mut self, session: &Session, file: &ClusterFile) {
         if let Ok(connected) = crate::status::connect_quietly(session, file).await {
             (self.applied, self.fleet) = connected;
@@ -67,7 +68,7 @@ impl Reader {
         Report { cluster: self.cluster().name.clone(), content, unreachable: self.unreachable() }
     }
 
-    /// Asks each host which days it has.
+    /// Fetches each host's index of days.
     pub async fn index(&mut self, session: &Session, first_day: i64) -> Result<(), Failure> {
         self.indexes.clear();
         for (host, reply) in self.fleet.call_all(INDEX_TIMEOUT, |_| Some(call::history_index(first_day))).await {
@@ -101,7 +102,7 @@ impl Reader {
         self.fleet.absent.insert(host, error);
     }
 
-    /// The latest day from which on some host has this many records.
+    /// The latest day since which some host has at least `records` records.
     pub fn day_reaching(&self, records: u64) -> i64 {
         let day_of_host = |index: &Index| {
             let mut sum = 0;
@@ -113,14 +114,14 @@ impl Reader {
         self.indexes.values().filter_map(day_of_host).max().unwrap_or(0)
     }
 
-    /// Fetches what is not loaded yet. If a host fails, another one with the same copy is asked.
+    /// Fetches the days that are not loaded yet. If a host fails, another host with the same copy is used.
     pub async fn load(&mut self, first_day: i64) {
         loop {
-            let offered = self.indexes.iter().flat_map(|(host, index)| {
+            let available = self.indexes.iter().flat_map(|(host, index)| {
                 index.days.range(first_day..).map(move |(day, digest)| ((*day, *digest), host))
             });
             let mut holders = BTreeMap::<Version, Vec<&HostName>>::new();
-            offered.for_each(|(version, host)| holders.entry(version).or_default().push(host));
+            available.for_each(|(version, host)| holders.entry(version).or_default().push(host));
             self.loaded.retain(|version, _| holders.contains_key(version));
             holders.retain(|version, _| !self.loaded.contains_key(version));
             let requests = distribute(&holders);

@@ -19,9 +19,9 @@ use crate::session::{Session, boxed};
 
 const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
 const ORDER_TIMEOUT: Duration = Duration::from_secs(90);
-/// For requests whose duration depends on the data. SSH keepalives detect a lost host earlier.
+/// The timeout for requests whose duration depends on the data. SSH keepalives detect a lost host earlier.
 const WORK_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
-/// As long as a probe may take, so that `db status` does not wait longer for a server that hangs.
+/// Equals the probe timeout, so that a hung server does not delay `db status` further.
 const QUICK_STATUS_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Long enough for a failover.
 const WRITER_TIMEOUT: Duration = Duration::from_secs(30);
@@ -29,14 +29,14 @@ const WRITER_POLL_INTERVAL: Duration = Duration::from_millis(500);
 const RECONNECT_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(crate) async fn call(fleet: &Fleet, host: &HostName, request: ImportRequest) -> Result<ImportReply, Failure> {
-    let limit = match request {
+    let timeout = match request {
         ImportRequest::Status => STATUS_TIMEOUT,
         ImportRequest::StartWorker { .. } | ImportRequest::Order { .. } => ORDER_TIMEOUT,
         _ => WORK_TIMEOUT,
     };
     let absent = || fleet.absent.get(host).cloned().unwrap_or_else(|| Note::new("db-host-silent").with("host", host));
     let link = fleet.links.get(host).ok_or_else(absent)?;
-    Ok(link.call(runner::connection::call::import(request), limit).await?)
+    Ok(link.call(runner::connection::call::import(request), timeout).await?)
 }
 
 /// The unfinished import, if any member reports one quickly.
@@ -45,22 +45,21 @@ pub(crate) async fn unfinished(cluster: &Cluster, fleet: &Fleet) -> Option<Statu
     status.filter(|status| !status.phase.is_finished())
 }
 
-/// The answers of all members.
 #[derive(Default)]
 struct Survey {
     writer: Option<HostName>,
-    /// The writer's, or else the first member's that has one.
+    /// The status from the writer, or else from the first member that has one.
     status: Option<Status>,
     errors: BTreeMap<HostName, Note>,
 }
 
 impl Survey {
-    async fn take(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Self {
+    async fn take(cluster: &Cluster, fleet: &mut Fleet, timeout: Duration) -> Self {
         let members = members(cluster);
         let request = |host: &model::Host| {
             members.contains(&host.name).then(|| runner::connection::call::import(ImportRequest::Status))
         };
-        let replies = call_hosts(cluster, &fleet.links, limit, request).await;
+        let replies = call_hosts(cluster, &fleet.links, timeout, request).await;
         fleet.mark_disconnected(&replies);
         let mut survey = Self::default();
         for (host, note) in fleet.absent.iter().filter(|(host, _)| members.contains(host)) {
@@ -92,10 +91,10 @@ fn members(cluster: &Cluster) -> Vec<HostName> {
 
 pub(super) struct Client<'a> {
     pub session: &'a Session,
-    /// As it was applied last.
+    /// The last applied cluster file.
     pub file: ClusterFile,
     pub fleet: Fleet,
-    /// The credentials for the workers. Without them, a worker keeps those that its host has stored.
+    /// The credentials for the workers. If `None`, a worker uses the credentials stored on its host.
     pub source: Option<ExternalServer>,
     writer: Option<HostName>,
     connected: Instant,
@@ -138,7 +137,7 @@ impl<'a> Client<'a> {
         Ok(survey.status)
     }
 
-    /// The writer, and its current or last import. The error says why there is no writer now.
+    /// The writer, and its current or last import. The error explains why there is no writer now.
     pub async fn poll(&mut self) -> Result<(HostName, Option<Status>), Note> {
         if let Some(writer) = self.writer.clone()
             && let Ok(ImportReply::Status { status, is_writer: true }) =
@@ -158,13 +157,13 @@ impl<'a> Client<'a> {
         }
     }
 
-    /// The same, but waits for a failover.
+    /// Like [`Self::poll`], but waits for a failover.
     pub async fn find_writer(&mut self) -> Result<(HostName, Option<Status>), Failure> {
-        let (begun, mut has_reported) = (Instant::now(), false);
+        let (started, mut has_reported) = (Instant::now(), false);
         loop {
             match self.poll().await {
                 Ok(found) => return Ok(found),
-                Err(note) if begun.elapsed() >= WRITER_TIMEOUT => return Err(note.into()),
+                Err(note) if started.elapsed() >= WRITER_TIMEOUT => return Err(note.into()),
                 Err(_) if has_reported => {}
                 Err(_) => self.session.report(Level::Progress, Note::new("import-waiting-for-writer")),
             }
@@ -182,8 +181,8 @@ impl<'a> Client<'a> {
         }
     }
 
-    pub async fn order(&mut self, id: &str, order: Order) -> Result<Status, Failure> {
-        self.change(ImportRequest::Order { id: id.to_owned(), order }).await
+    pub async fn order(&mut self, id: &str, command: Order) -> Result<Status, Failure> {
+        self.change(ImportRequest::Order { id: id.to_owned(), order: command }).await
     }
 
     pub async fn start_worker(&self, host: &HostName, id: &str) -> Result<(), Failure> {
@@ -197,11 +196,11 @@ impl<'a> Client<'a> {
         let results = join_all(members.iter().map(|host| self.start_worker(host, id))).await;
         for (host, result) in members.iter().zip(results) {
             let Err(failure) = result else { continue };
-            let naming = |note: Note| note.with("host", host).with_note("error", &failure.to_note());
+            let with_details = |note: Note| note.with("host", host).with_note("error", &failure.to_note());
             if self.writer.as_ref() == Some(host) {
-                return Err(naming(Note::new("import-worker-not-started")).into());
+                return Err(with_details(Note::new("import-worker-not-started")).into());
             }
-            self.session.report(Level::Warning, naming(Note::new("import-standby-not-started")));
+            self.session.report(Level::Warning, with_details(Note::new("import-standby-not-started")));
         }
         Ok(())
     }

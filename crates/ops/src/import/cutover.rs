@@ -77,7 +77,7 @@ fn next_step(status: &Status, options: CutoverOptions) -> Step {
         Phase::Done => Step::Report,
         // The writer decides whether the staged data is complete enough.
         _ if options.source_lost => Step::Begin,
-        // An interrupted command may have left only the comparison, which ends without a cutover.
+        // An interrupted run may have started only the comparison, which ends without a cutover.
         Phase::Verifying if options.manual_stop => Step::AwaitCopy,
         Phase::Verifying | Phase::CuttingOver => Step::Attach,
         _ if status.has_order => Step::Attach,
@@ -100,22 +100,23 @@ async fn begin(client: &mut Client<'_>, status: Status, options: CutoverOptions)
     }
     let is_protected = await_replica(client).await;
     // The lag has changed meanwhile.
-    let status = client.find_writer().await?.1.filter(|now| now.id == status.id).ok_or_else(nothing_to_cut_over)?;
+    let status =
+        client.find_writer().await?.1.filter(|current| current.id == status.id).ok_or_else(nothing_to_cut_over)?;
     let mut preview = preview(&status, options);
     preview.add_cautions((!is_protected).then(|| Note::new("import-no-replica")));
     client.session.confirm(&preview, Question::ChangeDatabase, Note::new("import-declined")).await?;
-    let order = match options {
+    let command = match options {
         CutoverOptions { source_lost: true, .. } => Order::Publish,
         CutoverOptions { manual_stop: true, verify_all, .. } => Order::ManualCutover { verify_all },
         CutoverOptions { verify_all, .. } => Order::Cutover { verify_all },
     };
-    let status = client.order(&status.id, order).await?;
+    let status = client.order(&status.id, command).await?;
     finish(client, status).await
 }
 
 /// Compares all tables before the operator is asked to stop the writes.
 async fn prepare_manual_stop(client: &mut Client<'_>, status: &Status) -> Result<(), Failure> {
-    // Replaces the workers of an older release, which cannot read these orders.
+    // Replaces the workers of an older release, which cannot parse these commands.
     client.start_workers(&status.id).await?;
     client.session.report(Level::Progress, Note::new("import-compares-before-stop"));
     let status = client.order(&status.id, Order::Verify).await?;
@@ -137,17 +138,17 @@ fn preview(status: &Status, options: CutoverOptions) -> Preview {
     let schemas = wire::text::printable(&status.schemas.join(", ")).into_owned();
     preview.add(Level::Info, Note::new("import-schemas").with("names", schemas));
     deferred_tables(&status.deferred).into_iter().for_each(|note| preview.add(Level::Info, note));
-    let repeated = |warning| Note::new("import-login-warning").with_note("warning", warning);
-    preview.add_cautions(status.login_warnings.iter().map(repeated));
-    let naming_source = |note: Note| note.with("source", &status.source);
+    let login_warning = |warning| Note::new("import-login-warning").with_note("warning", warning);
+    preview.add_cautions(status.login_warnings.iter().map(login_warning));
+    let with_source = |note: Note| note.with("source", &status.source);
     if options.source_lost {
-        preview.add(Level::Paragraph, naming_source(Note::new("import-will-publish")));
+        preview.add(Level::Paragraph, with_source(Note::new("import-will-publish")));
         let position = status.position.as_ref().map(|at| Note::new("import-loses-after").with("position", at));
         let deferred = (position.is_some() && !status.deferred.is_empty()).then(|| Note::new("import-loses-deferred"));
         preview.add_cautions([position.unwrap_or_else(|| Note::new("import-loses-since-copy"))]);
-        preview.add_cautions(deferred.into_iter().chain([naming_source(Note::new("import-keep-source-off"))]));
+        preview.add_cautions(deferred.into_iter().chain([with_source(Note::new("import-keep-source-off"))]));
         let is_followed = status.position.is_some() && status.error.is_none() && is_worker_alive(status);
-        preview.add_cautions(is_followed.then(|| naming_source(Note::new("import-source-not-lost"))));
+        preview.add_cautions(is_followed.then(|| with_source(Note::new("import-source-not-lost"))));
         return preview;
     }
     match (options.verify_all, status.downtime_seconds) {
@@ -162,15 +163,15 @@ fn preview(status: &Status, options: CutoverOptions) -> Preview {
     } else {
         (Note::new("import-will-cut-over"), Note::new("import-cutover-warning"))
     };
-    preview.add(Level::Paragraph, naming_source(plan));
-    preview.add_cautions([naming_source(caution)]);
+    preview.add(Level::Paragraph, with_source(plan));
+    preview.add_cautions([with_source(caution)]);
     preview.add_cautions(status.error.iter().map(|error| Note::new("import-last-error").with_note("error", error)));
     preview
 }
 
 /// Waits until a replicated database could fail over with the imported data, and returns whether it can.
 async fn await_replica(client: &Client<'_>) -> bool {
-    let (session, cluster, begun) = (client.session, &client.file.cluster, Instant::now());
+    let (session, cluster, started) = (client.session, &client.file.cluster, Instant::now());
     if !matches!(cluster.database.as_ref().map(|database| &database.mode), Some(DatabaseMode::Replication(_))) {
         return true;
     }
@@ -181,12 +182,12 @@ async fn await_replica(client: &Client<'_>) -> bool {
         if lag_ms.is_some_and(|lag| lag < CAUGHT_UP_MS) {
             return true;
         }
-        if members.len() < 2 || begun.elapsed() >= REPLICA_TIMEOUT || session.is_cancelled() {
+        if members.len() < 2 || started.elapsed() >= REPLICA_TIMEOUT || session.is_cancelled() {
             return false;
         }
         progress.update(vec![match lag_ms {
             Some(lag) => Note::new("import-awaits-replica-lag").with("seconds", lag / 1000),
-            None => Note::new("import-awaits-replica").with("seconds", begun.elapsed().as_secs()),
+            None => Note::new("import-awaits-replica").with("seconds", started.elapsed().as_secs()),
         }]);
         tokio::time::sleep(REPLICA_POLL_INTERVAL).await;
     }
@@ -210,28 +211,28 @@ mod tests {
     const LOST: CutoverOptions = CutoverOptions { verify_all: false, source_lost: true, manual_stop: false };
 
     #[test]
-    fn a_repeated_cutover_attaches_or_reports() {
-        let (usual, server) = (CutoverOptions::default(), |phase| Status { phase, ..Status::default() });
+    fn the_next_cutover_step_depends_on_the_phase_and_options() {
+        let (defaults, server) = (CutoverOptions::default(), |phase| Status { phase, ..Status::default() });
         let dump = |phase| Status { is_dump: true, ..server(phase) };
         for (status, options, expected) in [
-            (server(Phase::Following), usual, Step::Begin),
-            (server(Phase::Copying), usual, Step::AwaitCopy),
+            (server(Phase::Following), defaults, Step::Begin),
+            (server(Phase::Copying), defaults, Step::AwaitCopy),
             (server(Phase::Copying), LOST, Step::Begin),
-            (Status { has_order: true, ..server(Phase::Following) }, usual, Step::Attach),
-            (server(Phase::Verifying), CutoverOptions { manual_stop: true, ..usual }, Step::AwaitCopy),
-            (server(Phase::CuttingOver), usual, Step::Attach),
+            (Status { has_order: true, ..server(Phase::Following) }, defaults, Step::Attach),
+            (server(Phase::Verifying), CutoverOptions { manual_stop: true, ..defaults }, Step::AwaitCopy),
+            (server(Phase::CuttingOver), defaults, Step::Attach),
             (server(Phase::Publishing), LOST, Step::Attach),
             (server(Phase::Done), LOST, Step::Report),
-            (server(Phase::Aborting), usual, Step::Nothing),
+            (server(Phase::Aborting), defaults, Step::Nothing),
             (dump(Phase::Copying), LOST, Step::Nothing),
-            (dump(Phase::Publishing), usual, Step::Attach),
+            (dump(Phase::Publishing), defaults, Step::Attach),
         ] {
             assert_eq!(next_step(&status, options), expected, "{status:?} {options:?}");
         }
     }
 
     #[test]
-    fn every_preview_repeats_the_accounts_that_cannot_log_in() {
+    fn every_cutover_preview_includes_the_login_warnings() {
         let warning = Note::new("import-check-account-proxy");
         let status = Status { login_warnings: vec![warning.clone()], ..Status::default() };
         for options in [CutoverOptions::default(), LOST] {
@@ -241,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn the_preview_without_a_source_warns_if_it_is_still_followed() {
+    fn source_lost_preview_warns_if_the_source_is_still_replicating() {
         let position = Some(Position { file: "binlog.000002".into(), offset: 4 });
         let followed = Status { position, worker: Some(("node1".into(), 1)), ..Status::default() };
         for (status, expected) in [
@@ -259,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn the_preview_without_a_source_names_the_lost_writes() {
+    fn source_lost_preview_reports_the_lost_writes() {
         let position = Some(Position { file: "binlog.000002".into(), offset: 4 });
         let deferred = vec![TableId { schema: "shop".into(), table: "log".into() }];
         for (position, deferred, expected) in [

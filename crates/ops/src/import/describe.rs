@@ -1,10 +1,10 @@
-//! The state of an import in words.
+//! Describes the state of an import for the operator.
 
 use wire::Note;
 use wire::database::import::{Phase, Progress, Stage, Status, TableId};
 use wire::transfer::{bytes_of, size};
 
-/// Several missed heartbeats.
+/// The heartbeat age at which a worker counts as dead: several missed heartbeats.
 const STALE_SECONDS: u64 = 20;
 const LISTED_TABLES: usize = 10;
 
@@ -24,7 +24,7 @@ pub fn summary(status: &Status) -> Note {
     Note::new("import-summary").with("source", &status.source).with_note("state", &state)
 }
 
-/// What the worker is doing. `rate` is in bytes per second.
+/// The worker's current activity. `rate` is in bytes per second.
 pub(super) fn activity(status: &Status, rate: Option<u64>) -> Note {
     let progress = &status.progress;
     match (status.phase, progress.stage, progress.lag_seconds) {
@@ -51,7 +51,7 @@ fn with_counts(note: Note, progress: &Progress, rate: Option<u64>) -> Note {
     note.with("done", progress.tables).with("tables", progress.total_tables).with_note("amount", &amount)
 }
 
-/// The first few tables that are not followed.
+/// Lists the first few tables whose changes are not replicated.
 pub fn deferred_tables(tables: &[TableId]) -> Option<Note> {
     let mut names: Vec<_> = tables.iter().take(LISTED_TABLES).map(TableId::to_string).collect();
     names.extend((tables.len() > LISTED_TABLES).then(|| "…".to_owned()));
@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_summary_names_trouble_before_progress() {
+    fn the_summary_prefers_errors_to_progress() {
         let alive = Status { worker: Some(("node1".into(), 1)), ..Status::default() };
         let in_stage = |phase, stage, lag_seconds| Status {
             phase,

@@ -1,4 +1,4 @@
-//! Reads a dump file twice: to learn and check its contents, and to send its rows to the writer.
+//! Reads a dump file twice: to scan and check its contents, and to send its rows to the writer.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -24,9 +24,9 @@ use crate::failure::Failure;
 use crate::frontend::Event;
 use crate::session::Session;
 
-/// The batches in progress, each of which has its own database session.
+/// The number of concurrent batches. Each has its own database session.
 const DEFAULT_JOBS: usize = 4;
-/// Well below the limit of a frame.
+/// Well below the maximum size of a wire frame.
 const PART_BYTES: usize = 8 << 20;
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(400);
 
@@ -88,12 +88,13 @@ impl Loader<'_> {
         // Sending fails only after the load has failed, which also stops the reader.
         let sink = move |batch: Batch| drop(sender.blocking_send(batch));
         let reading = scanned.file.read(session, Note::new("import-dump-loading"), sink);
-        // The result of `INSERT IGNORE` and `REPLACE` depends on the order of the rows, so such a batch takes all slots.
-        let all = u32::try_from(scanned.jobs).unwrap_or(u32::MAX);
-        let slots = &Semaphore::new(all as usize);
+        // The result of `INSERT IGNORE` and `REPLACE` depends on the order of the rows, so such a batch takes all
+        // slots.
+        let slot_count = u32::try_from(scanned.jobs).unwrap_or(u32::MAX);
+        let slots = &Semaphore::new(slot_count as usize);
         let batches = stream::poll_fn(move |context| receiver.poll_recv(context)).enumerate();
         let admitted = batches.then(|(number, batch)| async move {
-            let permit = slots.acquire_many(if batch.head.on_duplicate.is_some() { all } else { 1 }).await;
+            let permit = slots.acquire_many(if batch.head.on_duplicate.is_some() { slot_count } else { 1 }).await;
             Ok((number as u64, batch, permit))
         });
         let sending = admitted.try_for_each_concurrent(scanned.jobs, |(number, batch, permit)| async move {
@@ -102,7 +103,7 @@ impl Loader<'_> {
             sent
         });
         let outcome = try_join(reading, sending).await;
-        // A change explains any other failure.
+        // Check this first: a modified file may have caused any other failure.
         scanned.file.require_unchanged()?;
         let (summary, ()) = outcome?;
         if summary.checksum != scanned.checksum {

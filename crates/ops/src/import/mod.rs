@@ -1,7 +1,7 @@
 //! Imports another MySQL or MariaDB server, or a dump, into the cluster's database.
 //!
-//! A worker on the writer does the work, and keeps its state in the database. These workflows check, give orders and
-//! watch, so they can be interrupted and repeated at any time. Only the rows of a dump come from this machine.
+//! A worker on the writer does the work, and keeps its state in the database. These workflows check, send commands and
+//! wait, so they can be interrupted and repeated at any time. Only the rows of a dump come from this machine.
 
 mod abort;
 mod client;
@@ -41,7 +41,7 @@ pub struct Imported {
     pub has_backups: bool,
 }
 
-/// Where applications connect.
+/// The database endpoint for applications.
 #[derive(Debug, Serialize)]
 pub struct Endpoint {
     /// Resolves on the cluster's hosts.

@@ -10,19 +10,19 @@ use super::describe::is_worker_alive;
 
 /// An error that lasts this long without any progress needs the operator.
 const ERROR_LIMIT: Duration = Duration::from_secs(300);
-/// An error that returns within this time has not gone away.
+/// An error that recurs within this time counts as the same error.
 const ERROR_GAP: Duration = Duration::from_secs(60);
-/// Without a writer, or without a worker's heartbeat.
+/// The longest wait without a writer, or without a worker's heartbeat.
 pub(super) const SILENCE_LIMIT: Duration = Duration::from_secs(90);
 const RATE_WINDOW: Duration = Duration::from_secs(10);
-/// For the worker to clear an outdated error, or to let the source accept writes again after a failure.
+/// The time for the worker to clear an outdated error, or to unblock writes on the source after a failure.
 const GRACE_PERIOD: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Goal {
     /// The import waits for its cutover, or is done.
     Imported,
-    /// The order of `db cutover` has been carried out.
+    /// The command of `db cutover` has been executed.
     CutOver,
     Aborted,
     /// The import is done or aborted.
@@ -34,15 +34,15 @@ pub(super) enum Verdict {
     Waiting,
     Reached,
     Aborted,
-    /// It was completed before the order to abort took effect.
+    /// The import completed before the abort took effect.
     Completed,
-    /// The worker has given up, or has dropped the order.
+    /// The worker has given up, or has discarded the command.
     Failed,
     ErrorPersists,
     NoWorker,
 }
 
-/// Times count from the start of the wait.
+/// All times are relative to the start of the wait.
 pub(super) struct Monitor {
     goal: Goal,
     last_heartbeat: Duration,
@@ -70,7 +70,7 @@ impl Monitor {
         }
         self.sample(status, now);
         let error_lasted = self.track_error(status, now);
-        // An import without an expected pause has no cutover, and only passes through `Following`.
+        // An import without expected downtime has no cutover, and only passes through `Following`.
         let awaits_cutover = !status.has_order && status.downtime_seconds.is_some() && is_worker_alive(status);
         // The reason for a failed cutover stays in the status.
         let is_settled = status.error.is_none() || status.is_cutover_cancelled || now >= GRACE_PERIOD;
@@ -91,10 +91,10 @@ impl Monitor {
         }
     }
 
-    /// Whether the worker will not reach the goal without another order.
+    /// Whether the worker will not reach the goal without another command.
     pub fn has_given_up(&self, status: &Status) -> bool {
-        let is_called_off = !status.has_order && matches!(status.phase, Phase::Copying | Phase::Following);
-        status.has_failed || (self.goal == Goal::CutOver && is_called_off)
+        let is_cancelled = !status.has_order && matches!(status.phase, Phase::Copying | Phase::Following);
+        status.has_failed || (self.goal == Goal::CutOver && is_cancelled)
     }
 
     /// The time since a worker was last seen alive.
@@ -102,7 +102,7 @@ impl Monitor {
         now.saturating_sub(self.last_heartbeat)
     }
 
-    /// In bytes per second.
+    /// The transfer rate in bytes per second.
     pub fn rate(&self) -> Option<u64> {
         let ((from, first), (to, last)) = (self.samples.front()?, self.samples.back()?);
         let ms = u64::try_from(to.saturating_sub(*from).as_millis()).ok().filter(|ms| *ms >= 2000)?;
@@ -121,13 +121,13 @@ impl Monitor {
 
     /// How long the present error has lasted without progress.
     fn track_error(&mut self, status: &Status, now: Duration) -> Duration {
-        let point = (status.progress.bytes, status.position.clone());
-        if point != self.last_point {
-            (self.last_point, self.error) = (point, None);
+        let progress = (status.progress.bytes, status.position.clone());
+        if progress != self.last_point {
+            (self.last_point, self.error) = (progress, None);
         }
         let Some(Note { code, .. }) = &status.error else { return Duration::ZERO };
-        let continues = |episode: &Episode| episode.code == *code && now.saturating_sub(episode.last_seen) < ERROR_GAP;
-        let since = self.error.take().filter(continues).map_or(now, |episode| episode.since);
+        let continues = |ongoing: &Episode| ongoing.code == *code && now.saturating_sub(ongoing.last_seen) < ERROR_GAP;
+        let since = self.error.take().filter(continues).map_or(now, |ongoing| ongoing.since);
         self.error = Some(Episode { code: code.clone(), since, last_seen: now });
         now.saturating_sub(since)
     }
@@ -156,22 +156,22 @@ mod tests {
     }
 
     #[test]
-    fn each_goal_ends_in_its_own_phases() {
+    fn the_verdict_depends_on_the_goal_and_the_phase() {
         let following = || in_phase(Phase::Following);
-        let ordered = || Status { has_order: true, ..following() };
-        let troubled = || Status { error: Some(Note::new("error")), ..following() };
+        let with_command = || Status { has_order: true, ..following() };
+        let with_error = || Status { error: Some(Note::new("error")), ..following() };
         for (goal, status, expected) in [
             (Goal::Imported, in_phase(Phase::Copying), Verdict::Waiting),
             (Goal::Imported, following(), Verdict::Reached),
             (Goal::Imported, Status { worker: None, ..following() }, Verdict::Waiting),
             (Goal::Imported, Status { downtime_seconds: None, ..following() }, Verdict::Waiting),
-            (Goal::Imported, troubled(), Verdict::Waiting),
-            (Goal::Imported, ordered(), Verdict::Waiting),
+            (Goal::Imported, with_error(), Verdict::Waiting),
+            (Goal::Imported, with_command(), Verdict::Waiting),
             (Goal::Imported, in_phase(Phase::Done), Verdict::Reached),
             (Goal::Imported, in_phase(Phase::Aborted), Verdict::Aborted),
             (Goal::Imported, Status { has_failed: true, ..following() }, Verdict::Failed),
-            (Goal::CutOver, ordered(), Verdict::Waiting),
-            (Goal::CutOver, troubled(), Verdict::Failed),
+            (Goal::CutOver, with_command(), Verdict::Waiting),
+            (Goal::CutOver, with_error(), Verdict::Failed),
             (Goal::CutOver, following(), Verdict::Failed),
             (Goal::CutOver, in_phase(Phase::Publishing), Verdict::Waiting),
             (Goal::CutOver, in_phase(Phase::Done), Verdict::Reached),
@@ -207,13 +207,13 @@ mod tests {
     #[test]
     fn a_missing_worker_ends_the_wait() {
         assert_eq!(first_verdict(|_| Status::default()), Some((90, Verdict::NoWorker)));
-        let silent_for = |seconds| Status { worker: Some(("node1".into(), seconds)), ..Status::default() };
-        assert_eq!(first_verdict(silent_for), Some((109, Verdict::NoWorker)));
-        assert_eq!(first_verdict(|at| silent_for(at % 60)), None);
+        let with_heartbeat_age = |seconds| Status { worker: Some(("node1".into(), seconds)), ..Status::default() };
+        assert_eq!(first_verdict(with_heartbeat_age), Some((109, Verdict::NoWorker)));
+        assert_eq!(first_verdict(|at| with_heartbeat_age(at % 60)), None);
     }
 
     #[test]
-    fn the_rate_covers_only_the_current_pass() {
+    fn the_transfer_rate_resets_when_the_byte_count_restarts() {
         let mut monitor = Monitor::new(Goal::Imported);
         let rates = [(0, 100), (1, 200), (2, 300), (3, 0), (5, 40)].map(|(at, bytes)| {
             monitor.observe(&copied(bytes, None), Duration::from_secs(at));

@@ -1,4 +1,4 @@
-//! The server or the dump that the operator names.
+//! The source of an import: a server or a dump.
 
 use std::net::{IpAddr, Ipv6Addr};
 use std::path::PathBuf;
@@ -22,7 +22,7 @@ pub enum Source {
     },
     Dump {
         path: PathBuf,
-        /// For a dump that names no schema.
+        /// The target schema for a dump that specifies none.
         schema_as: Option<String>,
     },
 }
@@ -37,11 +37,11 @@ pub struct ServerAddress {
 impl ServerAddress {
     /// Parses `[USER@]HOST[:PORT]`. Errors never repeat the text, which may contain a password.
     pub fn parse(text: &str) -> Result<Self, Failure> {
-        let (user, place) = text.rsplit_once('@').unwrap_or((DEFAULT_USER, text));
+        let (user, authority) = text.rsplit_once('@').unwrap_or((DEFAULT_USER, text));
         if user.contains(':') && !user.contains("://") {
             return Err(Failure::input(Note::new("import-password-in-address")));
         }
-        match host_and_port(place).filter(|_| !user.is_empty() && !user.contains(':')) {
+        match host_and_port(authority).filter(|_| !user.is_empty() && !user.contains(':')) {
             Some((host, port)) => Ok(Self { user: user.to_owned(), host: host.to_owned(), port }),
             None => Err(Failure::input(Note::new("import-bad-address"))),
         }
@@ -71,14 +71,14 @@ impl ServerAddress {
     }
 }
 
-fn host_and_port(place: &str) -> Option<(&str, u16)> {
+fn host_and_port(authority: &str) -> Option<(&str, u16)> {
     let is_ipv6 = |host: &str| host.parse::<Ipv6Addr>().is_ok();
-    if is_ipv6(place) {
-        return Some((place, model::DATABASE_PORT));
+    if is_ipv6(authority) {
+        return Some((authority, model::DATABASE_PORT));
     }
-    let (host, port) = match place.rsplit_once(':').filter(|_| !place.ends_with(']')) {
+    let (host, port) = match authority.rsplit_once(':').filter(|_| !authority.ends_with(']')) {
         Some((host, port)) => (host, port.parse().ok().filter(|port: &u16| *port != 0)?),
-        None => (place, model::DATABASE_PORT),
+        None => (authority, model::DATABASE_PORT),
     };
     let is_name = !host.is_empty() && host.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c));
     let bracketed = host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).filter(|host| is_ipv6(host));
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ca_file_that_mysql_generates_ends_with_a_nul_byte() {
+    fn a_ca_file_with_a_trailing_nul_byte_is_accepted() {
         let (directory, root) = (tempfile::tempdir().unwrap(), pki::new_root("db", time::OffsetDateTime::now_utc()));
         let (path, pem) = (directory.path().join("ca.pem"), root.unwrap().certificate);
         std::fs::write(&path, format!("{pem}\0")).unwrap();
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bad_address_is_refused_without_being_repeated() {
+    fn an_invalid_address_is_rejected_and_not_echoed_in_the_error() {
         let bad = ["", "@db", "root@", "db:", "db:0", "db:65536", "db:x", "db/shop", "a b", "[db]", "mysql://root@db"];
         let cases = bad.into_iter().map(|text| (text, "import-bad-address"));
         for (text, code) in cases.chain([("root:hunter2@db", "import-password-in-address")]) {

@@ -30,14 +30,14 @@ pub struct ImportOptions {
 
 /// A source whose password or definitions have been read.
 struct Job {
-    /// As [`Status::source`] has it.
+    /// The source's name, in the format of [`Status::source`].
     name: String,
     origin: Origin,
     options: Options,
     dump: Option<Scanned>,
 }
 
-/// Changes nothing.
+/// Checks whether the source can be imported. Changes nothing.
 pub async fn check(session: &Session, file: &ClusterFile, options: &ImportOptions) -> Result<ImportCheck, Failure> {
     let (mut client, job) = boxed(|| prepare(session, file, options)).await?;
     let (writer, _) = client.find_writer().await?;
@@ -48,10 +48,10 @@ pub async fn check(session: &Session, file: &ClusterFile, options: &ImportOption
 pub async fn import(session: &Session, file: &ClusterFile, options: &ImportOptions) -> Result<Imported, Failure> {
     let (mut client, job) = boxed(|| prepare(session, file, options)).await?;
     let (mut writer, mut last) = client.find_writer().await?;
-    // An interrupted dump is rolled back, and then loaded anew.
-    if let Some(ending) = last.take_if(|last| last.phase == Phase::Aborting || job.is_loaded_by(last)) {
-        session.report(Level::Progress, Note::new("import-awaits-earlier").with("source", &ending.source));
-        boxed(|| watch(&mut client, ending, Goal::Finished)).await?;
+    // An interrupted dump is rolled back, and then loaded again.
+    if let Some(earlier) = last.take_if(|last| last.phase == Phase::Aborting || job.is_loaded_by(last)) {
+        session.report(Level::Progress, Note::new("import-awaits-earlier").with("source", &earlier.source));
+        boxed(|| watch(&mut client, earlier, Goal::Finished)).await?;
         (writer, last) = client.find_writer().await?;
     }
     let status = match last {
@@ -144,10 +144,10 @@ impl Job {
 }
 
 fn is_same_import(name: &str, is_dump: bool, options: &Options, status: &Status) -> bool {
-    let (asked, running) = (&options.schemas, &status.schemas);
+    let (requested, running) = (&options.schemas, &status.schemas);
     let same_schemas =
-        asked.iter().all(|name| running.contains(name)) && running.iter().all(|name| asked.contains(name));
-    status.source == name && status.is_dump == is_dump && (asked.is_empty() || same_schemas)
+        requested.iter().all(|name| running.contains(name)) && running.iter().all(|name| requested.contains(name));
+    status.source == name && status.is_dump == is_dump && (requested.is_empty() || same_schemas)
 }
 
 async fn begin(client: &mut Client<'_>, job: &Job, writer: &HostName) -> Result<Status, Failure> {
@@ -169,7 +169,7 @@ async fn begin(client: &mut Client<'_>, job: &Job, writer: &HostName) -> Result<
         start_workers(client, &status).await?;
         Ok::<_, Failure>(status)
     };
-    // As a phase, so that Ctrl-C cannot leave a record without a worker.
+    // Run this as a phase, so that Ctrl-C cannot leave a record without a worker.
     let status = session.phase(frontend::Phase::WatchImport, starting).await?;
     match &job.dump {
         Some(scanned) => load(client, status, scanned).await,
@@ -235,7 +235,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_same_source_and_schemas_attach() {
+    fn attaching_requires_the_same_source_and_schemas() {
         let status = Status { source: "db:3306".into(), schemas: vec!["a".into(), "b".into()], ..Status::default() };
         for (name, is_dump, schemas, expected) in [
             ("db:3306", false, &[][..], true),

@@ -16,33 +16,33 @@ use crate::preview::Level;
 use crate::session::boxed;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(400);
-/// After this, the writer is assumed to have no worker, as when it was offline at the start of the import.
+/// The heartbeat age at which a worker is started on the writer, which may have been offline when the import began.
 const REVIVE_AFTER: Duration = Duration::from_secs(10);
 
-/// Waits for `goal`, starting from the `known` status. Cancellation only ends the wait.
-pub(super) async fn watch(client: &mut Client<'_>, known: Status, goal: Goal) -> Result<Status, Failure> {
+/// Waits for `goal`, starting from the `last_status` status. Cancellation only ends the wait.
+pub(super) async fn watch(client: &mut Client<'_>, last_status: Status, goal: Goal) -> Result<Status, Failure> {
     let session = client.session;
-    let detached = Note::new("import-detached").with_note("remedy", &remedy(&known, goal));
+    let detached = Note::new("import-detached").with_note("remedy", &remedy(&last_status, goal));
     let watching = async {
         tokio::select! {
-            result = boxed(|| follow(client, known, goal)) => result,
+            result = boxed(|| follow(client, last_status, goal)) => result,
             () = session.cancellation.cancelled() => Err(Failure::cancelled(detached)),
         }
     };
     session.phase(frontend::Phase::WatchImport, watching).await
 }
 
-async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Result<Status, Failure> {
-    let (session, begun) = (client.session, Instant::now());
+async fn follow(client: &mut Client<'_>, mut last_status: Status, goal: Goal) -> Result<Status, Failure> {
+    let (session, started) = (client.session, Instant::now());
     let mut progress = Reporter::new(None, |event| session.emit(Event::Step(event)));
-    let (mut monitor, mut last_answer) = (Monitor::new(goal), begun);
-    let (mut shown_errors, mut revived) = (BTreeSet::new(), BTreeSet::new());
+    let (mut monitor, mut last_answer) = (Monitor::new(goal), started);
+    let (mut shown_errors, mut restarted) = (BTreeSet::new(), BTreeSet::new());
     loop {
         let (writer, status) = match client.poll().await {
-            Ok((writer, Some(status))) if status.id == known.id => (writer, status),
+            Ok((writer, Some(status))) if status.id == last_status.id => (writer, status),
             Ok(_) => return Err(Note::new("import-superseded").into()),
             Err(error) if last_answer.elapsed() >= SILENCE_LIMIT => {
-                return Err(failure(Note::new("import-lost-sight"), &known, goal).after(error.into()));
+                return Err(failure(Note::new("import-lost-sight"), &last_status, goal).after(error.into()));
             }
             Err(_) => {
                 progress.update(vec![Note::new("import-waiting-for-writer")]);
@@ -51,7 +51,7 @@ async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Resul
             }
         };
         last_answer = Instant::now();
-        let ending = match monitor.observe(&status, begun.elapsed()) {
+        let stop_reason = match monitor.observe(&status, started.elapsed()) {
             Verdict::Waiting => None,
             Verdict::Reached => return Ok(status),
             Verdict::Aborted => return Err(after_error(Note::new("import-was-aborted").into(), &status)),
@@ -61,7 +61,7 @@ async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Resul
             Verdict::ErrorPersists => Some(Note::new("import-error-persists")),
             Verdict::NoWorker => Some(Note::new("import-no-worker").with("host", &writer)),
         };
-        if let Some(note) = ending {
+        if let Some(note) = stop_reason {
             return Err(after_error(failure(note, &status, goal), &status));
         }
         // Otherwise the error is about to be reported as the result.
@@ -72,17 +72,17 @@ async fn follow(client: &mut Client<'_>, mut known: Status, goal: Goal) -> Resul
         {
             session.report(Level::Warning, Note::new("import-retrying").with_note("error", error));
         }
-        if status.is_source_stopped && !known.is_source_stopped {
+        if status.is_source_stopped && !last_status.is_source_stopped {
             session.report(Level::Progress, Note::new("import-source-stopped").with("source", &status.source));
         }
-        if monitor.silence(begun.elapsed()) >= REVIVE_AFTER
-            && revived.insert(writer.clone())
+        if monitor.silence(started.elapsed()) >= REVIVE_AFTER
+            && restarted.insert(writer.clone())
             && let Err(error) = client.start_worker(&writer, &status.id).await
         {
             session.report(Level::Warning, error.to_note());
         }
         progress.update(vec![activity(&status, monitor.rate())]);
-        known = status;
+        last_status = status;
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

@@ -35,16 +35,16 @@ const PENDING_PAGES: usize = 64;
 
 #[derive(Debug)]
 pub enum Update {
-    /// Oldest first. Sent in every round, even if empty, so that the sink can stop while the units are quiet.
+    /// Oldest first. Sent in every round, even if empty, so that the sink can stop while the units log nothing.
     Entries(Vec<LogLine>),
     /// Reported once for each outage.
     Unreachable(HostName, Note),
-    /// The entries that the host wrote meanwhile follow.
+    /// The host is reachable again. The entries that it logged during the outage come next.
     Resumed(HostName),
 }
 
-/// Passes the newest entries to `sink`, and then each new one, until it breaks or the session is cancelled. The filter's
-/// end time does not apply.
+/// Passes the newest entries to `sink`, and then each new one, until it breaks or the session is cancelled. The
+/// filter's end time does not apply.
 pub async fn follow(
     session: &Session,
     file: &ClusterFile,
@@ -58,9 +58,9 @@ pub async fn follow(
     if logs.truncated {
         session.report(Level::Notice, Note::new("logs-truncated"));
     }
-    // A host that answers later starts where the output of the others has started.
-    let whole_range = filter.since_ms.filter(|_| filter.lines.is_none() && !logs.truncated);
-    let oldest_ms = whole_range.or(logs.entries.first().map(|line| line.entry.at_ms.min(started_ms)));
+    // A host that responds later starts at the same point in time as the others.
+    let complete_since_ms = filter.since_ms.filter(|_| filter.lines.is_none() && !logs.truncated);
+    let oldest_ms = complete_since_ms.or(logs.entries.first().map(|line| line.entry.at_ms.min(started_ms)));
     let late_since_ms = oldest_ms.or(Some(started_ms)).max(filter.since_ms);
 
     let (sender, mut receiver) = mpsc::channel(PENDING_PAGES);
@@ -110,7 +110,7 @@ fn ticks(start: Instant) -> Interval {
     ticks
 }
 
-/// A question about the key of one host would stop the output of all.
+/// Disables host key prompts: a prompt for one host would block the output of all.
 fn without_questions(session: &Session) -> Session {
     let mut session = session.clone();
     if session.settings.unknown_host_keys == UnknownHostKeys::Ask {
@@ -186,7 +186,7 @@ impl Reader<'_> {
         let _ = self.updates.send(report).await;
     }
 
-    /// The error has the time to wait before the next attempt.
+    /// An error includes the delay before the next attempt.
     async fn connected(&mut self) -> Result<Link, (Note, Duration)> {
         if let Some(link) = &self.link {
             return Ok(link.clone());
@@ -207,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_quiet_round_reaches_the_sink() {
+    fn an_empty_batch_is_still_sent_to_the_sink() {
         assert!(matches!(&batch(std::iter::empty())[..], [Update::Entries(lines)] if lines.is_empty()));
     }
 }

@@ -1,4 +1,4 @@
-//! Orders the entries of several hosts.
+//! Merges the entries of several hosts by time.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ pub(super) fn by_time(hosts: BTreeMap<HostName, Vec<LogEntry>>) -> Vec<LogLine> 
         }
     }
     keyed.reverse();
-    keyed.sort_by(|(one, a), (other, b)| (one, &a.host).cmp(&(other, &b.host)));
+    keyed.sort_by(|(a_ms, a), (b_ms, b)| (a_ms, &a.host).cmp(&(b_ms, &b.host)));
     keyed.into_iter().map(|(_, line)| line).collect()
 }
 

@@ -22,11 +22,11 @@ use crate::failure::Failure;
 use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
 
-/// The most entries that one read returns.
+/// The maximum number of entries that one read returns.
 pub const MAX_LINES: usize = 100_000;
 /// The number of entries if neither a number nor a start time is given.
 const DEFAULT_LINES: usize = 100;
-/// The memory for the entries of all hosts.
+/// The memory limit for the entries of all hosts.
 const MAX_BYTES: usize = 256 << 20;
 
 #[derive(Clone, Debug, Default)]
@@ -54,7 +54,7 @@ pub struct Logs {
     pub entries: Vec<LogLine>,
     /// The selected hosts whose journal could not be read completely.
     pub unreachable: BTreeMap<HostName, Note>,
-    /// Whether a limit that the filter did not ask for has omitted older entries.
+    /// Whether older entries were omitted because of a built-in limit, not one of the filter.
     pub truncated: bool,
 }
 
@@ -112,11 +112,11 @@ pub(crate) fn check_limits(since_ms: Option<i64>, until_ms: Option<i64>, lines: 
 type Cursors = BTreeMap<HostName, Option<String>>;
 
 async fn newest(fleet: &Fleet, units: &Units, filter: &LogFilter) -> (Logs, Cursors) {
-    let implicit = filter.lines.is_none() && filter.since_ms.is_some();
+    let has_implicit_limit = filter.lines.is_none() && filter.since_ms.is_some();
     let window = Window {
         since_ms: filter.since_ms,
         until_ms: filter.until_ms,
-        lines: filter.lines.unwrap_or(if implicit { MAX_LINES } else { DEFAULT_LINES }),
+        lines: filter.lines.unwrap_or(if has_implicit_limit { MAX_LINES } else { DEFAULT_LINES }),
         bytes: MAX_BYTES / units.len().max(1),
     };
     let reads = units.iter().filter_map(|(host, units)| {
@@ -126,7 +126,7 @@ async fn newest(fleet: &Fleet, units: &Units, filter: &LogFilter) -> (Logs, Curs
     let (mut logs, mut cursors, mut entries) = (Logs::default(), Cursors::new(), BTreeMap::new());
     logs.unreachable.extend(units.keys().filter_map(|host| Some((host.clone(), fleet.absent.get(host)?.clone()))));
     for (host, tail) in join_all(reads).await {
-        logs.truncated |= tail.has_older && (implicit || tail.entries.len() < window.lines);
+        logs.truncated |= tail.has_older && (has_implicit_limit || tail.entries.len() < window.lines);
         if tail.error.is_none() || tail.newest.is_some() {
             cursors.insert(host.clone(), tail.newest);
         }
@@ -136,6 +136,6 @@ async fn newest(fleet: &Fleet, units: &Units, filter: &LogFilter) -> (Logs, Curs
     logs.entries = merge::by_time(entries);
     let surplus = logs.entries.len().saturating_sub(window.lines);
     logs.entries.drain(..surplus);
-    logs.truncated |= implicit && surplus > 0;
+    logs.truncated |= has_implicit_limit && surplus > 0;
     (logs, cursors)
 }

@@ -7,7 +7,7 @@ use runner::connection::link::Link;
 use wire::Note;
 use wire::logs::{Direction, LogEntry, LogRequest, PAGE_SECONDS};
 
-/// The host's own limit, and time for the transfer.
+/// The host's time limit for a page, plus time for the transfer.
 pub(super) const PAGE_TIMEOUT: Duration = Duration::from_secs(PAGE_SECONDS + 4);
 
 #[derive(Clone, Copy)]

@@ -35,7 +35,8 @@ pub async fn fence(session: &Session, file: &ClusterFile, host: &HostName) -> Re
     Ok(())
 }
 
-/// For hosts whose pods have been stopped, or that the operator has declared lost. A failure does not stop the removal.
+/// Releases the volumes of removed hosts, whose pods were stopped or which the operator declared lost. A failure does
+/// not stop the removal.
 pub(super) async fn release_removed(
     session: &Session,
     before: &Cluster,

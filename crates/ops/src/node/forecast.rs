@@ -9,7 +9,8 @@ use crate::failure::Failure;
 use crate::run::{self, Mode};
 use crate::{files, inputs};
 
-/// If all hosts with the cluster state are replaced, their successors get it only when they join.
+/// Whether the later runs can be checked in advance. They cannot if all hosts with the cluster state are replaced,
+/// because the successors get the state only when they join.
 pub(super) fn is_possible(removal: &Removal<'_>) -> bool {
     removal.transition.is_none()
         || removal.facts.iter().any(|(host, facts)| !removal.hosts.contains(host) && facts.state.is_some())
@@ -46,9 +47,9 @@ pub(super) async fn after_join(removal: &Removal<'_>) -> Result<(), Failure> {
     })
 }
 
-async fn after_removal(removal: &Removal<'_>, leaving: &[Host], renew: Rotation) -> Result<Plan, Failure> {
+async fn after_removal(removal: &Removal<'_>, leaving: &[Host], rotation: Rotation) -> Result<Plan, Failure> {
     let RemovalRequest { session, next, options, .. } = &removal.request;
-    let mode = Mode::confirmed(renew);
+    let mode = Mode::confirmed(rotation);
     let (inputs, mut fleet) = inputs::load_ahead(session, next, &options.run, &mode, &removal.fleet).await?;
     runner::execution::forecast::after_removal(&inputs, &mut fleet, leaving).await.map_err(|error| next.failure(error))
 }

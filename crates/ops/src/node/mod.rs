@@ -30,20 +30,19 @@ use crate::run::{Mode, RunOptions};
 use crate::session::Session;
 use crate::session::boxed;
 
-/// The roles with these names.
-pub fn parse_roles(words: &[String]) -> Result<Vec<Role>, Failure> {
-    let unknown = |word| Note::new("node-role").with("role", word).with("roles", Role::ALL.map(Role::word).join(", "));
-    words.iter().map(|word| Role::from_word(word).ok_or_else(|| Failure::input(unknown(word)))).collect()
+pub fn parse_roles(names: &[String]) -> Result<Vec<Role>, Failure> {
+    let unknown = |name| Note::new("node-role").with("role", name).with("roles", Role::ALL.map(Role::word).join(", "));
+    names.iter().map(|name| Role::from_word(name).ok_or_else(|| Failure::input(unknown(name)))).collect()
 }
 
-/// Adds hosts to the file, if they can be planned for. Returns the new file and its plan, which is not applied.
+/// Adds hosts to the file if planning succeeds. Returns the new file and its plan, which is not applied.
 pub async fn add(
     session: &Session,
     file: &ClusterFile,
     hosts: &[NewHost],
     roles: &[Role],
 ) -> Result<(ClusterFile, Planned), Failure> {
-    /// With a second server, a single one becomes the first member of a Galera cluster.
+    /// Adding a second server converts a single server to a Galera cluster.
     const SINGLE: &str = "single: {}";
     if let Some(host) = hosts.iter().find(|host| file.cluster.host(&host.name).is_some()) {
         return Err(Failure::input(Note::new("node-there-already").with("host", &host.name)));
@@ -52,9 +51,9 @@ pub async fn add(
         host.with_other_addresses(&model::edit::with_host(&text, host.name.as_str(), host.address, roles)?)
     };
     let mut text = hosts.iter().try_fold(file.text.clone(), with_host);
-    let single = matches!(file.cluster.database.as_ref().map(|database| &database.mode), Some(DatabaseMode::Single));
+    let is_single = matches!(file.cluster.database.as_ref().map(|database| &database.mode), Some(DatabaseMode::Single));
     if let Some(text) =
-        text.as_mut().filter(|text| single && roles.contains(&Role::Database) && text.matches(SINGLE).count() == 1)
+        text.as_mut().filter(|text| is_single && roles.contains(&Role::Database) && text.matches(SINGLE).count() == 1)
     {
         session.report(Level::Info, Note::new("node-to-galera"));
         *text = text.replace(SINGLE, "galera: {}");
@@ -79,8 +78,8 @@ pub async fn remove(
     let names: Vec<_> = hosts.iter().map(HostName::as_str).collect();
     let next = file.edited(model::edit::without_hosts(&file.text, &names));
     if matches!(next, Err(Failure { reason: Reason::InvalidFile(_), .. })) {
-        let staying = file.cluster.database_members().into_iter().filter(|host| !hosts.contains(&host.name));
-        runner::actions::removal::refuse_single_database_member(&file.cluster, staying.count())
+        let remaining = file.cluster.database_members().into_iter().filter(|host| !hosts.contains(&host.name));
+        runner::actions::removal::refuse_single_database_member(&file.cluster, remaining.count())
             .map_err(Failure::input)?;
         session.report(Level::Notice, Note::new("node-remove-refused").with("hosts", as_argument(hosts)));
     }
@@ -134,8 +133,8 @@ async fn remove_named(
     let (applied, fleet) = request.connect(saved).await?;
     check_new_hosts(&request, successors, &fleet).await?;
     let addresses: Vec<_> = hosts.iter().filter_map(|name| Some(saved.cluster.host(name)?.address)).collect();
-    let is_named = |host: &model::Host| hosts.contains(&host.name) || addresses.contains(&host.address);
-    if addresses.len() == hosts.len() && !applied.cluster.hosts.iter().any(is_named) {
+    let is_selected = |host: &model::Host| hosts.contains(&host.name) || addresses.contains(&host.address);
+    if addresses.len() == hosts.len() && !applied.cluster.hosts.iter().any(is_selected) {
         saved.replace_with(request.session, &request.next, "nothing")?;
         request.session.report(Level::Info, Note::new("node-never-applied").with("hosts", comma_separated(hosts)));
         return Ok(Removed { hosts: hosts.to_vec(), report: None, ca_rotated: false });
@@ -156,13 +155,13 @@ async fn remove_named(
     boxed(|| removal::run(removal)).await
 }
 
-/// Whether a file was refused only because it no longer names some hosts.
+/// Whether a file was refused only because it no longer lists some hosts.
 pub fn only_drops_hosts(refusal: &Failure) -> bool {
     let Reason::Findings(findings) = &refusal.reason else { return false };
     findings.iter().all(|finding| [NOT_IN_FILE, REPLACEMENT_UNFINISHED].contains(&finding.note.code.as_str()))
 }
 
-/// The preview of applying such a file; see [`check_dropped`] for `None`.
+/// Previews applying a file that drops hosts; see [`check_dropped`] for `None`.
 pub async fn preview_dropped(
     session: &Session,
     file: &ClusterFile,
@@ -183,7 +182,7 @@ pub(crate) async fn remove_dropped(
     boxed(|| removal::run(removal)).await.map(Some)
 }
 
-/// `None`: the members that the file lacks were never in one, and only their engine knows them.
+/// Returns `None` if the missing members were never in an applied file, so that only their engine knows them.
 async fn check_dropped<'a>(
     session: &'a Session,
     file: &'a ClusterFile,
@@ -199,14 +198,18 @@ async fn check_dropped<'a>(
     Removal::check(request, applied, fleet, hosts).await.map(Some)
 }
 
-/// No host leaves unless these hosts of the next file are reachable and pass preflight.
-async fn check_new_hosts(request: &RemovalRequest<'_>, hosts: &[HostName], present: &Fleet) -> Result<(), Failure> {
+/// Fails unless these hosts of the next file are reachable and pass preflight.
+async fn check_new_hosts(
+    request: &RemovalRequest<'_>,
+    hosts: &[HostName],
+    current_fleet: &Fleet,
+) -> Result<(), Failure> {
     if hosts.is_empty() {
         return Ok(());
     }
     let RemovalRequest { session, next, options, .. } = request;
     let mode = Mode::default();
-    let (inputs, mut fleet) = boxed(|| inputs::load_ahead(session, next, &options.run, &mode, present)).await?;
+    let (inputs, mut fleet) = boxed(|| inputs::load_ahead(session, next, &options.run, &mode, current_fleet)).await?;
     let cluster = &inputs.cluster;
     if let Some(host) = hosts.iter().filter(|host| fleet.absent.contains_key(*host)).find_map(|host| cluster.host(host))
     {
@@ -214,7 +217,7 @@ async fn check_new_hosts(request: &RemovalRequest<'_>, hosts: &[HostName], prese
         return Err(Failure::failed(fleet.explain(note)));
     }
     match runner::new_host_errors(&inputs, &mut fleet, hosts).await {
-        none if none.is_empty() => Ok(()),
+        errors if errors.is_empty() => Ok(()),
         findings => Err(Failure::failed(Reason::Findings(findings))),
     }
 }

@@ -1,4 +1,5 @@
-//! A host that is not in the cluster file, as commands name it: `NAME=ADDRESS[+SERVICE_ADDRESS…][@EXTERNAL_ADDRESS]`.
+//! A host that is not in the cluster file, in command-line syntax:
+//! `NAME=ADDRESS[+SERVICE_ADDRESS…][@EXTERNAL_ADDRESS]`.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -22,14 +23,17 @@ impl NewHost {
         Self { name, address, service_addresses: vec![], external_address: None }
     }
 
-    /// Such as `node4=10.88.0.14`, or `node4=10.88.0.14+10.88.1.14@10.88.2.14`.
+    /// Parses, for example, `node4=10.88.0.14` or `node4=10.88.0.14+10.88.1.14@10.88.2.14`.
     pub fn parse(host: &str) -> Result<Self, Failure> {
         let parts = host.split_once(['=', '＝']).map(|(name, address)| (name.trim(), address.trim()));
-        // The validation of the file explains the remaining rules for names.
-        let fits = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || "-._".contains(c));
-        let named = parts.filter(|(name, _)| fits(name)).and_then(|(name, addresses)| Self::at(name.into(), addresses));
+        // Cluster file validation checks the remaining rules for names.
+        let is_valid_name =
+            |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || "-._".contains(c));
+        let parsed = parts
+            .filter(|(name, _)| is_valid_name(name))
+            .and_then(|(name, addresses)| Self::at(name.into(), addresses));
         // Escaping reveals invisible characters.
-        named.ok_or_else(|| Failure::input(Note::new("node-address").with("host", host.escape_debug())))
+        parsed.ok_or_else(|| Failure::input(Note::new("node-address").with("host", host.escape_debug())))
     }
 
     fn at(name: HostName, addresses: &str) -> Option<Self> {
@@ -43,13 +47,13 @@ impl NewHost {
         Some(Self { name, address: *address, service_addresses: service.to_vec(), external_address })
     }
 
-    /// The file, which already lists this host, with its service addresses and its external address.
+    /// Adds this host's service addresses and external address to a file that already lists it.
     pub(super) fn with_other_addresses(&self, text: &str) -> Option<String> {
         model::edit::with_addresses(text, self.name.as_str(), &self.service_addresses, self.external_address)
     }
 
-    /// A successor takes over the virtual IPs of a host, so it needs as many service addresses. A machine that reuses the
-    /// host's address inherits them.
+    /// A successor takes over the virtual IPs of a host, so it needs as many service addresses. A machine that reuses
+    /// the host's address inherits them.
     pub(super) fn check_service_addresses(&self, former: &Host) -> Result<(), Failure> {
         let (given, needed) = (self.service_addresses.len(), former.service_addresses.len());
         if needed == 0 || given == needed || (given == 0 && self.address == former.address) {
@@ -75,13 +79,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_host_is_written_with_all_its_addresses() {
+    fn host_arguments_round_trip_and_malformed_ones_are_rejected() {
         for text in ["a=10.0.0.1", "a=10.0.0.1@10.0.2.1", "a=10.0.0.1+10.0.1.1+fd00::1@10.0.2.1"] {
             assert_eq!(NewHost::parse(text).ok().map(|host| host.to_string()).as_deref(), Some(text));
         }
         for text in ["a＝10.0.0.1＋10.0.1.1＠10.0.2.1", "a = 10.0.0.1 + 10.0.1.1 @ 10.0.2.1"] {
-            let written = NewHost::parse(text).ok().map(|host| host.to_string());
-            assert_eq!(written.as_deref(), Some("a=10.0.0.1+10.0.1.1@10.0.2.1"), "{text}");
+            let formatted = NewHost::parse(text).ok().map(|host| host.to_string());
+            assert_eq!(formatted.as_deref(), Some("a=10.0.0.1+10.0.1.1@10.0.2.1"), "{text}");
         }
         for text in ["a", "a=", "a=10.0.0.1+", "a=+10.0.1.1", "a=10.0.0.1@", "a=10.0.0.1@10.0.2.1+10.0.1.1"] {
             assert!(NewHost::parse(text).is_err(), "{text}");

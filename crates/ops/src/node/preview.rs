@@ -29,13 +29,13 @@ pub(super) async fn build(removal: &Removal<'_>) -> Result<Preview, Failure> {
     }
     describe_membership(removal, &mut preview);
     let resolvers = components::registry::name_servers_change(before, after);
-    let present = removal.cluster_before_removal();
-    preview.add_cautions(removal.backups_move(present).into_iter().chain(resolvers.clone()));
-    warnings.extend(planner::backups_move(present, after).into_iter().chain(resolvers));
+    let current = removal.cluster_before_removal();
+    preview.add_cautions(removal.backups_move(current).into_iter().chain(resolvers.clone()));
+    warnings.extend(planner::backups_move(current, after).into_iter().chain(resolvers));
     if let Some(mut plan) = last_run {
         plan.remarks.retain(|note| !warnings.contains(note));
         if removal.transition.is_some() && saved.cluster == *before {
-            // Its steps would repeat those with which the successors join.
+            // Omit the plan: its steps would repeat those that join the successors.
             preview.add_cautions(plan.remarks);
         } else {
             preview.add(Level::Paragraph, Note::new("node-plan-apply"));
@@ -56,7 +56,7 @@ fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
     let transition = removal.transition.as_ref().map(|file| &file.cluster);
     let note = if request.options.lost { Note::new("node-remove-lost") } else { Note::new("node-remove") };
     preview.add(Level::Info, note.with("hosts", comma_separated(hosts)));
-    // Nothing shuts a lost node out of the storage before its pods and volumes are released.
+    // A lost node is not fenced from the storage before its pods and volumes are released.
     let lost =
         before.nodes().into_iter().filter(|node| hosts.contains(&node.name) && !fleet.links.contains_key(&node.name));
     preview.add_cautions(lost.map(|node| Note::new("kubernetes-fence-caution").with("node", &node.name)));
@@ -72,9 +72,11 @@ fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
     for host in joining(removal.cluster_before_removal(), after) {
         preview.add(Level::Info, Note::new("node-successor").with("host", &host.name).with("address", host.address));
     }
-    if let Some(both) = transition {
-        for new in
-            hosts.iter().filter(|host| !missing_groups(both, host).is_empty()).filter_map(|host| both.successor(host))
+    if let Some(combined) = transition {
+        for new in hosts
+            .iter()
+            .filter(|host| !missing_groups(combined, host).is_empty())
+            .filter_map(|host| combined.successor(host))
         {
             preview.add(Level::Info, Note::new("node-successor-copies").with("host", &new.name));
         }
@@ -94,19 +96,19 @@ fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
     if !absent.is_empty() {
         preview.add(Level::Caution, Note::new("node-rotation-postponed").with("hosts", absent));
     }
-    let (mut missing_key, mut external_root_stays) = (None, false);
+    let (mut missing_key, mut keeps_external_root) = (None, false);
     if let Some(mut state) = state.cloned() {
         external_ca::distrust_hosts(&mut state, before, hosts, lost);
         missing_key = external_ca::required_missing_key(&state.secrets, &applied.directory);
-        external_root_stays = external_ca::pending_rotation_keeps_root(&state) == Some(true) && missing_key.is_none();
+        keeps_external_root = external_ca::pending_rotation_keeps_root(&state) == Some(true) && missing_key.is_none();
     }
-    rotation::describe_impact(preview, &request.next.cluster, missing_key.as_deref(), external_root_stays);
-    let had_keys = comma_separated(external_ca::hosts_with_server_keys(before, hosts));
-    if external_root_stays && !had_keys.is_empty() {
-        preview.add(Level::Caution, Note::new("node-had-outside-key").with("hosts", &had_keys));
+    rotation::describe_impact(preview, &request.next.cluster, missing_key.as_deref(), keeps_external_root);
+    let key_holders = comma_separated(external_ca::hosts_with_server_keys(before, hosts));
+    if keeps_external_root && !key_holders.is_empty() {
+        preview.add(Level::Caution, Note::new("node-had-outside-key").with("hosts", &key_holders));
     }
-    if lost && !had_keys.is_empty() {
-        preview.add(Level::Caution, Note::new("node-had-passwords").with("hosts", &had_keys));
+    if lost && !key_holders.is_empty() {
+        preview.add(Level::Caution, Note::new("node-had-passwords").with("hosts", &key_holders));
     }
     let exposed = state.iter().flat_map(|state| &state.secrets.exposed).map(String::as_str);
     let known = components::kubernetes::authorities::replace::known_to(before, hosts);

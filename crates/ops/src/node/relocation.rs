@@ -1,4 +1,4 @@
-//! Gives deployed hosts other names or addresses. The operator configures the machines' interfaces.
+//! Renames deployed hosts or changes their addresses. The operator configures the network interfaces.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -31,7 +31,7 @@ pub struct RelocateOptions {
     pub run: RunOptions,
 }
 
-/// Brings the cluster to the names and addresses in the file, or completes an interrupted move.
+/// Applies the names and addresses in the file, or completes an interrupted move.
 pub async fn readdress(session: &Session, file: &ClusterFile, options: &RelocateOptions) -> Result<Report, Failure> {
     boxed(|| relocate(session, file, file, options)).await
 }
@@ -45,18 +45,19 @@ pub async fn rename(
 ) -> Result<Report, Failure> {
     let next = match (file.cluster.host(host), file.cluster.host(name)) {
         (Some(_), Some(_)) => return Err(Failure::input(Note::new("relocation-name-taken").with("name", name))),
-        (Some(present), None) => {
-            // The name is written into the file as it is. The file's validation explains the remaining rules.
-            super::NewHost::parse(&format!("{name}={}", present.address))
+        (Some(current), None) => {
+            // The name is written to the file unescaped. Cluster file validation checks the remaining rules.
+            super::NewHost::parse(&format!("{name}={}", current.address))
                 .map_err(|_| Failure::input(Note::new("relocation-bad-name").with("name", name.0.escape_debug())))?;
-            file.edited(model::edit::with_successor(&file.text, host.as_str(), name.as_str(), present.address))?
+            file.edited(model::edit::with_successor(&file.text, host.as_str(), name.as_str(), current.address))?
         }
         // An interrupted attempt has edited the file.
         (None, Some(_)) => file.clone(),
         (None, None) => file.require_hosts(std::slice::from_ref(host)).map(|()| file.clone())?,
     };
     let report = boxed(|| relocate(session, file, &next, options)).await?;
-    // If another machine prepared the host, this machine's pin still has the former name, and a later move would miss it.
+    // If another machine prepared the host, the local host key pin still has the old name, and a later move would miss
+    // it.
     if let Some(target) = next.targets.get().into_iter().flatten().find(|target| target.host == name.as_str()) {
         pins(&next)?.relabel_pin(target, host.as_str())?;
     }
@@ -120,16 +121,16 @@ async fn prepare_hosts(
     session.emit(Event::Executing(relocation.plan()));
     let phase = Phase::Execute { steps: relocation.plan().steps.len() };
     let executed = async {
-        let open = boxed(|| relocation.execute()).await;
+        let unfinished = boxed(|| relocation.execute()).await;
         let _ = tokio::time::timeout(Duration::from_secs(1), forwarding).await;
-        open
+        unfinished
     };
-    let open = session.phase(phase, executed).await?;
-    if open.is_empty() {
+    let unfinished = session.phase(phase, executed).await?;
+    if unfinished.is_empty() {
         return Ok(true);
     }
     let interrupted = Failure::incomplete(session.is_cancelled(), Note::new("relocation-interrupted"));
-    let cause = open.into_iter().find_map(|(step, outcome)| match outcome {
+    let cause = unfinished.into_iter().find_map(|(step, outcome)| match outcome {
         StepOutcome::Failed(note) => Some(Reason::Host(step.split('/').nth(1)?.into(), note)),
         StepOutcome::Blocked(note) if note.code != code::RUN_STOPPED => Some(Reason::Note(note)),
         _ => None,
@@ -199,7 +200,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_rename_whose_run_fails_says_that_it_has_taken_effect() {
+    fn a_rename_is_reported_as_applied_even_if_a_later_step_fails() {
         let (name, done) = (HostName::from("db3"), StepOutcome::Done { changed: vec![], took_ms: 0 });
         let mut outcomes = BTreeMap::from([("service/db3/run".to_owned(), done)]);
         assert_eq!(unfinished_rename(&name, &outcomes), None);

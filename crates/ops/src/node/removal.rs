@@ -134,7 +134,7 @@ async fn reconfigure(request: &RemovalRequest<'_>, hosts: &[HostName], approval:
     }
 }
 
-/// Otherwise the new backup target would stay empty until the next scheduled backup.
+/// Takes backups now, so that the new target does not stay empty until the next scheduled backup.
 async fn back_up(RemovalRequest { session, next, .. }: &RemovalRequest<'_>) -> Result<(), Failure> {
     session.report(Level::Paragraph, Note::new("node-backup"));
     backup::database_and_etcd(session, next).await?;
@@ -148,26 +148,26 @@ async fn back_up(RemovalRequest { session, next, .. }: &RemovalRequest<'_>) -> R
 /// Makes the cluster reject the removed hosts' certificates. Returns `false` if that is skipped or postponed.
 async fn rotate_ca(request: &RemovalRequest<'_>, hosts: &[HostName], report: &Report) -> Result<bool, Failure> {
     let RemovalRequest { session, next, options, .. } = request;
-    let about = |note: Note| note.with("hosts", comma_separated(hosts));
+    let with_hosts = |note: Note| note.with("hosts", comma_separated(hosts));
     if options.keep_authorities {
         let note = if options.lost { Note::new("node-keys-kept") } else { Note::new("node-keys-deleted") };
-        session.report(Level::Info, about(note));
+        session.report(Level::Info, with_hosts(note));
         return Ok(false);
     }
     if !report.complete() || report.stopped {
-        return Err(Failure::incomplete(report.stopped, about(Note::new("node-lost-then-rotate"))));
+        return Err(Failure::incomplete(report.stopped, with_hosts(Note::new("node-lost-then-rotate"))));
     }
-    // The hosts' keys were deleted, so the rotation can wait until all hosts are back. `status` asks for it.
+    // The hosts' keys were deleted, so the rotation can wait until all hosts are back. `status` reports it.
     if !options.lost && !report.absent.is_empty() {
-        session.report(Level::Caution, about(Note::new(code::CA_ROTATION_PENDING)).with("outside", "other"));
+        session.report(Level::Caution, with_hosts(Note::new(code::CA_ROTATION_PENDING)).with("outside", "other"));
         return Ok(false);
     }
     let rotation = CaRotation::inspect(session, next, Cause::Removal).await?;
-    // So can an unattended rotation that would break external clients.
+    // An unattended rotation is also postponed if it would break external clients.
     if let Some(path) = rotation.missing_key.as_ref().filter(|_| options.unattended && !options.lost) {
-        session.report(Level::Caution, about(Note::new("authority-waits-for-key")).with("path", path.display()));
+        session.report(Level::Caution, with_hosts(Note::new("authority-waits-for-key")).with("path", path.display()));
         return Ok(false);
     }
-    session.report(Level::Paragraph, about(Note::new("node-now-authorities")));
+    session.report(Level::Paragraph, with_hosts(Note::new("node-now-authorities")));
     session.phase(Phase::RotateCa, rotation.run(options.unattended)).await.map(|()| true)
 }

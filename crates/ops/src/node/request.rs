@@ -15,7 +15,7 @@ use crate::session::Session;
 
 #[derive(Clone, Debug, Default)]
 pub struct RemoveOptions {
-    /// The hosts that do not respond are gone for good.
+    /// The hosts that do not respond are permanently lost.
     pub lost: bool,
     /// Delete etcd's data on the removed hosts.
     pub delete_data: bool,
@@ -23,7 +23,7 @@ pub struct RemoveOptions {
     pub keep_authorities: bool,
     /// No operator is present to distribute a new root certificate to external clients.
     pub unattended: bool,
-    /// For the runs that add the successors and reconfigure the remaining hosts.
+    /// Options for the runs that add the successors and reconfigure the remaining hosts.
     pub run: RunOptions,
 }
 
@@ -52,11 +52,11 @@ impl RemovalRequest<'_> {
         runner::actions::removal::Removal { before, after, hosts, lost, distrusted: !keep_authorities, delete_data }
     }
 
-    /// The file with both the hosts and their successors. That of an interrupted replacement is applied again.
+    /// The file with both the hosts and their successors. An interrupted replacement reuses its applied file.
     fn transition(&self, applied: &ClusterFile, hosts: &[HostName]) -> Option<ClusterFile> {
         let next = &self.next.cluster;
-        let begun = |host| applied.cluster.successor(host).is_some_and(|new| next.host(&new.name).is_some());
-        let (text, cluster) = match hosts.iter().any(begun) {
+        let has_started = |host| applied.cluster.successor(host).is_some_and(|new| next.host(&new.name).is_some());
+        let (text, cluster) = match hosts.iter().any(has_started) {
             true => (applied.text.clone(), applied.cluster.clone()),
             false => with_successors(&applied.text, &self.next.text)?,
         };
@@ -91,14 +91,14 @@ impl<'a> Removal<'a> {
         let (saved, generation) = (request.saved, &mut request.options.run.from_generation);
         *generation = runner::resolve_base((&saved.cluster, &saved.text), &saved.directory, &facts, *generation)
             .map_err(|error| saved.failure(error))?;
-        let begun =
+        let has_started =
             facts.values().filter_map(|f| f.state.as_ref()).any(|s| !s.leaving.is_empty() || !s.left.is_empty());
-        let transition = if request.options.lost || begun { None } else { request.transition(&applied, &hosts) };
+        let transition = if request.options.lost || has_started { None } else { request.transition(&applied, &hosts) };
         // If successors take over everything, that can be checked only after they have joined.
-        let fully_succeeded = transition.as_ref().is_some_and(|ClusterFile { cluster, .. }| {
+        let is_fully_replaced = transition.as_ref().is_some_and(|ClusterFile { cluster, .. }| {
             covers(cluster, &request.next.cluster) && hosts.iter().all(|host| missing_groups(cluster, host).is_empty())
         });
-        if !fully_succeeded {
+        if !is_fully_replaced {
             runner::actions::removal::check_no_outage(&request.for_runner(&applied, &hosts), &mut fleet).await?;
         }
         Ok(Self { request, applied, fleet, hosts, facts, transition })
@@ -109,8 +109,8 @@ impl<'a> Removal<'a> {
         &self.transition.as_ref().unwrap_or(&self.applied).cluster
     }
 
-    /// The warning that the backup target changes from that of `before`. Backups cannot be copied from a lost host, so
-    /// the advice differs for one.
+    /// Warns if the backup target differs from that of `before`. The advice differs for a lost host, from which backups
+    /// cannot be copied.
     pub fn backups_move(&self, before: &Cluster) -> Option<Note> {
         let moved = planner::backups_move(before, &self.request.next.cluster)?;
         let is_lost_source =

@@ -15,7 +15,7 @@ use crate::failure::{Failure, Reason};
 use crate::files;
 use crate::session::Session;
 
-/// How many likely mistakes of one values file are reported.
+/// The maximum number of warnings per values file.
 const MAX_WARNINGS: usize = 5;
 
 fn values(path: &Path, warnings: &mut Vec<Note>) -> Result<Vec<BTreeMap<String, Value>>, Note> {
@@ -38,7 +38,7 @@ fn values(path: &Path, warnings: &mut Vec<Note>) -> Result<Vec<BTreeMap<String, 
 pub struct Missing(Vec<PathBuf>);
 
 impl Missing {
-    /// The note once for each file.
+    /// A copy of `note` for each file.
     pub fn notes(&self, note: &Note) -> Vec<Note> {
         self.0.iter().map(|path| note.clone().with("path", path.display()).with(FILE_KEY, "platform.install")).collect()
     }
@@ -52,7 +52,7 @@ impl Missing {
     }
 }
 
-/// Adds the contents of its values files and its local chart to `cluster`, unless one of them is missing.
+/// Adds the release's values files and local chart to `cluster`, unless one of them is missing.
 pub fn read(session: &Session, cluster_file: &Path, cluster: &mut Cluster) -> Result<Option<Missing>, Failure> {
     let (missing, warnings) = inspect(session, cluster_file, cluster)?;
     warnings.into_iter().for_each(|note| session.warn_once(note));
@@ -71,8 +71,8 @@ pub fn inspect(
     };
     let directory = cluster_file.parent().unwrap_or(Path::new(""));
     let mut missing = Missing(Vec::new());
-    let mut locate = |written: &PathBuf| {
-        let path = directory.join(runner::connection::targets::expand_home(written, &session.settings.home));
+    let mut locate = |configured: &PathBuf| {
+        let path = directory.join(runner::connection::targets::expand_home(configured, &session.settings.home));
         if path.try_exists().is_ok_and(|exists| !exists) {
             missing.0.push(path);
             return None;
@@ -86,8 +86,8 @@ pub fn inspect(
             Err(error) => errors.push(error),
         }
     }
-    if let Some(ChartLocation::Local(written)) = &install.chart
-        && let Some(path) = locate(written)
+    if let Some(ChartLocation::Local(configured)) = &install.chart
+        && let Some(path) = locate(configured)
         && let Some((definition, version)) = platform
     {
         match local_chart::read(&path, definition, version, &mut warnings) {
@@ -109,27 +109,27 @@ pub fn inspect(
     Ok((None, warnings))
 }
 
-/// Refuses an unsupported change of version, and notes a supported one. If Kubernetes cannot tell the installed version,
-/// the run may be the one that repairs it; the job then refuses an upgrade itself.
+/// Refuses an unsupported version change, and records a supported one. If Kubernetes cannot report the installed
+/// version, the run continues, because it may repair Kubernetes; the release job then refuses an upgrade itself.
 pub(crate) async fn complete(
     session: &Session,
     missing: Option<Missing>,
     cluster: &mut Cluster,
     fleet: &Fleet,
 ) -> Result<(), Failure> {
-    let Some((definition, wanted)) = release::of(cluster) else { return Ok(()) };
+    let Some((definition, desired)) = release::of(cluster) else { return Ok(()) };
     if let Some(unfinished) = super::suspension::read(cluster, fleet).await.into_iter().flatten().next() {
         session.warn_once(Note::new("platform-restore-unfinished").with("set", unfinished.set));
     }
     let installed = super::installed(cluster, fleet).await.map(|it| it.version.as_deref().and_then(Version::parse));
     if let Some(missing) = missing {
         // Another operator must be able to repair the cluster with only its file and an SSH key.
-        if installed.is_ok_and(|installed| installed != Some(wanted)) {
+        if installed.is_ok_and(|installed| installed != Some(desired)) {
             return Err(missing.failure());
         }
         missing.notes(&Note::new("platform-inputs-kept")).into_iter().for_each(|note| session.warn_once(note));
-    } else if let Some(from) = installed.ok().flatten().filter(|installed| *installed != wanted) {
-        definition.check_version_change(from, wanted).map_err(Failure::input)?;
+    } else if let Some(from) = installed.ok().flatten().filter(|installed| *installed != desired) {
+        definition.check_version_change(from, desired).map_err(Failure::input)?;
         if let Some(inputs) = cluster.kubernetes.as_mut().and_then(|it| it.install.as_mut()?.inputs.as_mut()) {
             inputs.upgrade_from = Some(from.to_string());
         }
@@ -142,7 +142,7 @@ mod tests {
     use super::*;
     use crate::session::tests::unattended;
 
-    /// The cluster, and the codes of the warnings or the errors.
+    /// Returns the cluster, and the codes of the warnings or the errors.
     fn inspected(install: &str, contents: &[(&str, &str)]) -> (Cluster, Result<String, String>) {
         let directory = tempfile::tempdir().unwrap();
         for (name, text) in contents {
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn later_documents_take_precedence() {
+    fn later_yaml_documents_in_a_values_file_take_precedence() {
         let (cluster, outcome) =
             inspected("{ valuesFiles: [a] }", &[("a", "x: { a: 1, b: 1 }\n---\nx: { b: 2 }\n---\n")]);
         assert_eq!(outcome, Ok(String::new()));

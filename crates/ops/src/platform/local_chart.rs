@@ -15,7 +15,7 @@ use wire::platform::Source;
 
 use crate::files;
 
-/// A local chart travels to a host in one message.
+/// A local chart is sent to a host in one message.
 const MAX_BYTES: usize = 4 << 20;
 
 fn invalid(path: &Path, error: impl ToString) -> Note {
@@ -61,10 +61,10 @@ pub(super) fn read(
 /// A line of `.helmignore`, whose rules differ from Git's.
 struct IgnoreRule {
     pattern: Pattern,
-    /// It excludes every path that does not match.
+    /// A negated rule excludes every path that does not match.
     is_negated: bool,
     directories_only: bool,
-    /// It matches the path in the chart instead of the file name.
+    /// An anchored rule matches the path in the chart instead of the file name.
     is_anchored: bool,
 }
 
@@ -87,7 +87,7 @@ impl IgnoreRule {
     }
 }
 
-/// The rules of the chart's `.helmignore`, and one for Git's data.
+/// The rules of the chart's `.helmignore`, and one for `.git/`.
 fn ignore_rules(root: &Path) -> Result<Vec<IgnoreRule>, Note> {
     let path = root.join(".helmignore");
     let text = path.is_file().then(|| files::saved(&path, "source-unreadable")).transpose();
@@ -106,8 +106,8 @@ fn pack(root: &Path) -> Result<Vec<u8>, Note> {
     }
     let rules = ignore_rules(root)?;
     let is_ignored = |path: &Path| {
-        let (inside, is_directory) = (path.strip_prefix(root).unwrap_or(path), path.is_dir());
-        path != root && rules.iter().any(|rule| rule.excludes(inside, is_directory))
+        let (relative, is_directory) = (path.strip_prefix(root).unwrap_or(path), path.is_dir());
+        path != root && rules.iter().any(|rule| rule.excludes(relative, is_directory))
     };
     let (mut files, mut total) = (BTreeMap::new(), 0_u64);
     let walk = WalkDir::new(root).follow_links(true).sort_by_file_name();
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dangling_or_looping_link_is_named() {
+    fn a_dangling_or_looping_symlink_is_reported() {
         for target in ["absent", "link", "."] {
             let root = chart(&["Chart.yaml"]);
             let link = root.path().join("link");

@@ -20,7 +20,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(3);
 pub struct Administrator {
     pub user: &'static str,
     pub url: String,
-    /// The generated one. A user may have changed it in the platform.
+    /// The generated password. A user may have changed it in the platform.
     pub password: Secret,
 }
 
@@ -41,27 +41,27 @@ fn probe(cluster: &Cluster, host: &HostName) -> Option<Probe> {
     probes.find(|probe| matches!(probe.kind, ProbeKind::Platform(Check::Login { .. })))
 }
 
-/// Waits for as long as a release may take.
+/// Polls the login probe until it passes or the install timeout expires.
 pub(super) async fn await_login(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
     let timeout_s = file.cluster.install().map_or(Install::TIMEOUT_S, |install| install.timeout_s);
     let (fleet, retry) = (session.connect(file).await?, Retry::new(Duration::from_secs(timeout_s), POLL_INTERVAL));
     loop {
         let request = |host: &HostName| probe(&file.cluster, host).map(|probe| call::probe(vec![probe]));
-        let mut why = Note::new("platform-no-control-host");
+        let mut last_error = Note::new("platform-no-control-host");
         for answer in session
             .cancellable(runner::connection::fleet::call_each(&fleet.links, FACTS_TIMEOUT, request))
             .await?
             .into_values()
         {
             match answer.map(|mut reports| reports.pop()) {
-                // With a note, the probe only tolerates a failed or pending login.
+                // `ok` with a note means that the login failed or is pending.
                 Ok(Some(report)) if report.ok && report.note.is_none() => return Ok(()),
-                Ok(report) => why = report.and_then(|report| report.note).unwrap_or(why),
-                Err(note) => why = note,
+                Ok(report) => last_error = report.and_then(|report| report.note).unwrap_or(last_error),
+                Err(note) => last_error = note,
             }
         }
         if !session.cancellable(retry.pause_async()).await? {
-            return Err(why.into());
+            return Err(last_error.into());
         }
     }
 }

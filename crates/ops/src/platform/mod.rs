@@ -36,12 +36,12 @@ pub(crate) fn releases(plan: &Plan) -> bool {
     plan.steps.iter().any(|step| is_release(&step.id))
 }
 
-/// A backup or a restore would mix the states before and after the release.
+/// Fails while a release is running: a backup or a restore would mix the states before and after it.
 fn require_idle(installed: &Installed) -> Result<(), Note> {
     installed.running_on.as_ref().map_or(Ok(()), |host| Err(Note::new("platform-release-running").with("host", host)))
 }
 
-/// The state of the release, from the first control host that can tell.
+/// The state of the release, from the first control host that reports it.
 pub(crate) async fn installed(cluster: &Cluster, fleet: &Fleet) -> Result<Installed, Note> {
     let (definition, _) = release::of(cluster).ok_or_else(|| Note::new("platform-not-installed-by-apply"))?;
     let query = || query::platform(definition.profile().id);
@@ -59,7 +59,7 @@ pub(crate) async fn installed(cluster: &Cluster, fleet: &Fleet) -> Result<Instal
     Err(failure.unwrap_or_else(|| Note::new("platform-no-control-host")))
 }
 
-/// Ends a run that has installed or changed the platform with the way to log in.
+/// Reports the login URL and user if the run installed or changed the platform.
 pub(crate) fn announce(session: &Session, cluster: &Cluster, report: &Report) {
     if let Some((definition, version)) = release::of(cluster)
         && report.complete()

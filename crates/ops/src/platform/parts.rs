@@ -10,7 +10,7 @@ use wire::backup::{SchemaUsers, SetDatabase};
 
 const RAINBOND_SCHEMAS: [&str; 2] = ["console", "region"];
 
-/// The parts that a set has besides the snapshot of Kubernetes.
+/// The contents of a backup set in addition to the etcd snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Parts {
     pub database: bool,
@@ -18,7 +18,7 @@ pub(super) struct Parts {
 }
 
 impl Parts {
-    /// Fails if one of them cannot be backed up.
+    /// Fails if a required part cannot be backed up.
     pub fn of(cluster: &Cluster) -> Result<Self, Note> {
         let database = database(cluster);
         let files = cluster.kubernetes.as_ref().is_some_and(|kubernetes| kubernetes.storage_class.is_some());
@@ -75,7 +75,7 @@ fn owns_schema(cluster: &Cluster, name: &str) -> bool {
     }
 }
 
-/// `apply` manages the accounts of the cluster file, so a restore leaves them alone.
+/// `apply` manages the accounts of the cluster file, so a restore does not change them.
 fn owns_account(cluster: &Cluster, user: &str) -> bool {
     let is_cloudpods = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Cloudpods);
     let is_declared = cluster.database.iter().flat_map(Database::logins).any(|(declared, _)| declared == user);
@@ -97,12 +97,12 @@ pub(super) fn still_owned(cluster: &Cluster, mut saved: SetDatabase) -> SetDatab
     saved
 }
 
-/// The live schemas that a restore leaves as they are.
+/// The live schemas that a restore does not change.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Untouched {
-    /// They belong to other applications.
+    /// Schemas of other applications.
     pub others: Vec<String>,
-    /// They may have been created by a newer version of the platform.
+    /// Platform schemas that the set lacks. A newer version of the platform may have created them.
     pub added: Vec<String>,
     pub added_accounts: Vec<String>,
 }
@@ -121,8 +121,9 @@ pub(super) fn credentials(cluster: &Cluster, passwords: &BTreeMap<String, Secret
         let owners = database.schemas.iter().filter(|schema| owns_schema(cluster, &schema.name));
         owners.map(|schema| &schema.user).chain(database.accounts.iter().map(|account| &account.user))
     });
-    let of_database = users.collect::<BTreeSet<_>>().into_iter().filter_map(|user| passwords.get(user));
-    let all: Vec<_> = [passwords.get(MONITOR_SECRET)?].into_iter().chain(of_database).map(Secret::expose).collect();
+    let database_passwords = users.collect::<BTreeSet<_>>().into_iter().filter_map(|user| passwords.get(user));
+    let all: Vec<_> =
+        [passwords.get(MONITOR_SECRET)?].into_iter().chain(database_passwords).map(Secret::expose).collect();
     Some(helm::archive::sha256(all.join("\0").as_bytes()))
 }
 
@@ -151,23 +152,23 @@ mod tests {
 
     #[test]
     fn a_set_needs_a_backup_of_every_part_that_the_platform_uses() {
-        let unsaved = cloudpods(|_| ());
-        let saved =
+        let without_backup = cloudpods(|_| ());
+        let with_backup =
             cloudpods(|spec| spec["database"]["backup"] = json!({ "to": { "directory": { "path": "/mnt/b" } } }));
-        let (mut with_class, mut external) = (saved.clone(), saved.clone());
+        let (mut with_class, mut external) = (with_backup.clone(), with_backup.clone());
         with_class.kubernetes.as_mut().unwrap().storage_class = Some("shared".to_owned());
         let (host, user, tls) = ("db".to_owned(), "app".to_owned(), Default::default());
         external.database.as_mut().unwrap().mode =
             DatabaseMode::External { host, port: 3306, user, password_from: None, tls };
         for (cluster, expected) in [
-            (with_kind(saved.clone(), PlatformKind::Rancher), "platform-set-parts parts=etcd"),
-            (saved, "platform-set-parts parts=database"),
-            (with_kind(unsaved.clone(), PlatformKind::Rancher), "platform-set-no-key key=platform.backup"),
-            (unsaved, "platform-set-no-key key=database.backup"),
+            (with_kind(with_backup.clone(), PlatformKind::Rancher), "platform-set-parts parts=etcd"),
+            (with_backup, "platform-set-parts parts=database"),
+            (with_kind(without_backup.clone(), PlatformKind::Rancher), "platform-set-no-key key=platform.backup"),
+            (without_backup, "platform-set-no-key key=database.backup"),
             (with_class, "platform-set-no-key key=storage.backup"),
             (external, "platform-set-no-external"),
         ] {
-            assert_eq!(Parts::of(&cluster).map_or_else(|why| why, Parts::note).to_string(), expected);
+            assert_eq!(Parts::of(&cluster).map_or_else(|error| error, Parts::note).to_string(), expected);
         }
     }
 
@@ -178,9 +179,9 @@ mod tests {
             [("keystone", "keystone shop root"), ("region", "region"), ("shop", "shop"), ("quorate_loading_1", "x")];
         let saved = in_backup(&cluster, "b".to_owned(), schemas(&live));
         assert_eq!([&saved.schemas, &saved.accounts], [&["keystone", "region"]; 2]);
-        let of_rainbond =
+        let rainbond_set =
             in_backup(&with_kind(cluster.clone(), PlatformKind::Rainbond), "b".to_owned(), schemas(&live));
-        assert_eq!((of_rainbond.schemas, of_rainbond.accounts.len()), (vec!["region".to_owned()], 0));
+        assert_eq!((rainbond_set.schemas, rainbond_set.accounts.len()), (vec!["region".to_owned()], 0));
 
         let later = schemas(&[&live[..], &[("llm", "llm keystone")]].concat());
         let Untouched { others, added, added_accounts } = untouched(&cluster, &saved, later);

@@ -1,4 +1,4 @@
-//! What the operator confirms before a backup set is restored.
+//! The preview that the operator confirms before a backup set is restored.
 
 use model::Cluster;
 use wire::Note;

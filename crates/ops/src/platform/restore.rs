@@ -1,6 +1,7 @@
 //! Restores a backup set: verifies it, stops all pods, replaces the schemas, the volumes and etcd, and awaits a login.
 //!
-//! etcd comes last, because its restore starts the pods again. Until then the nodes stay suspended, even across a reboot.
+//! etcd comes last, because its restore starts the pods again. Until then the nodes stay suspended, even across a
+//! reboot.
 
 use std::fs;
 use std::path::PathBuf;
@@ -39,7 +40,7 @@ pub struct RestoreOptions {
 #[serde(rename_all = "camelCase")]
 pub struct Restored {
     pub set: BackupSet,
-    /// The set of the state before the restore.
+    /// The backup set that was taken just before the restore.
     pub safety_set: Option<String>,
     /// The directory on the shared storage that has the previous volumes.
     pub replaced_volumes: Option<PathBuf>,
@@ -64,7 +65,8 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let set =
         choose(&sets::listed(&mut client).await?, name.as_deref(), definition.profile().id).map_err(Failure::input)?;
 
-    // The snapshot has the passwords of its time. Only a release of the set's version can replace them.
+    // The snapshot contains the passwords from the time of the backup. Only a release of the set's version can replace
+    // them.
     let passwords = runner::observe::health::stored_secrets(&mut client.fleet).await?.passwords;
     let needs_release = set.credentials.is_none() || set.credentials != parts::credentials(cluster, &passwords);
     let file_version = version.to_string();
@@ -89,8 +91,8 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let Data { restored, untouched, .. } = data;
 
     // A run that stops halfway would leave Kubernetes down.
-    let (whole, set) = (session.ignoring_cancellation(), &restored.set);
-    let report = boxed(|| etcd.execute(&whole, file, suspension::resumption(cluster))).await;
+    let (uninterruptible, set) = (session.ignoring_cancellation(), &restored.set);
+    let report = boxed(|| etcd.execute(&uninterruptible, file, suspension::resumption(cluster))).await;
     report.and_then(|report| require_complete(Some(report))).map_err(|why| interrupted(set, why))?;
     drop(download);
 
@@ -109,7 +111,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     Ok(restored)
 }
 
-/// The restore's runs leave the release alone, so the file may name either version, with its chart and values.
+/// The restore's runs do not change the release, so the file may specify either version, with its chart and values.
 fn differs_only_in_release(file: &Cluster, applied: &Cluster) -> bool {
     let without_release = |cluster: &Cluster| {
         let mut cluster = cluster.clone();
@@ -160,7 +162,7 @@ async fn start(session: &Session, file: &ClusterFile, needs_release: bool) -> Re
     login::await_login(session, file).await
 }
 
-/// The decrypted snapshot on this machine. It has the keys of Kubernetes, so it is deleted after use.
+/// The decrypted snapshot on this machine. It contains Kubernetes' keys, so it is deleted after use.
 struct Download {
     directory: PathBuf,
     snapshot: PathBuf,
@@ -169,7 +171,7 @@ struct Download {
 impl Download {
     fn new(file: &ClusterFile) -> Result<Self, Failure> {
         let directory = file.directory.join("platform-restore");
-        // Left by a process that was killed.
+        // A killed process may have left the directory behind.
         let _ = fs::remove_dir_all(&directory);
         let unwritable =
             |error| Note::new("snapshot-unwritable").with("path", directory.display()).with("error", error);
@@ -184,7 +186,7 @@ impl Drop for Download {
     }
 }
 
-/// The restore of the schemas and the volumes.
+/// Restores the schemas and the volumes.
 struct Data<'a> {
     client: Client<'a>,
     keys: Secret,
@@ -200,10 +202,11 @@ impl Data<'_> {
         let facts =
             runner::observe::facts::collect(cluster, &mut self.client.fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
         let run = runner::unique::name("platform-restore");
-        let held = RunLockGuard::take(cluster, &self.client.fleet, &facts, session.settings.lock_holder(), run.clone())
-            .await?;
-        let outcome = boxed(|| self.restore_locked((held.token, &run), cautions)).await;
-        held.release().await;
+        let guard =
+            RunLockGuard::take(cluster, &self.client.fleet, &facts, session.settings.lock_holder(), run.clone())
+                .await?;
+        let outcome = boxed(|| self.restore_locked((guard.token, &run), cautions)).await;
+        guard.release().await;
         outcome
     }
 
@@ -224,7 +227,8 @@ impl Data<'_> {
         let preview = self.check(cautions).await?;
         session.confirm_workflow(&preview).await?;
         self.verify().await?;
-        // If all nodes are suspended, an interrupted restore has taken the safety set, and the data may be half restored.
+        // If all nodes are suspended, an interrupted restore has taken the safety set, and the data may be half
+        // restored.
         if nodes.iter().any(Option::is_none) {
             match session.phase(Phase::SafetyBackup, sets::take_for(session, file, SetReason::Restore)).await {
                 Ok(safety) => self.restored.safety_set = Some(safety.name),
@@ -246,7 +250,7 @@ impl Data<'_> {
         Some((source, Load { piece: LoadScope::Schemas(schemas), replace: true, accounts }))
     }
 
-    /// The checks that take no time.
+    /// Runs the quick checks, and builds the preview.
     async fn check(&mut self, cautions: Vec<Note>) -> Result<Preview, Failure> {
         let (cluster, mut promoted) = (&self.client.file.cluster, None::<HostName>);
         if let Some((source, load)) = self.load() {
@@ -262,7 +266,8 @@ impl Data<'_> {
         Ok(preview)
     }
 
-    /// Reads both backups completely while the platform is still running. The volumes stay unpacked for [`Self::replace`].
+    /// Reads both backups completely while the platform is still running. The volumes stay unpacked for
+    /// [`Self::replace`].
     async fn verify(&mut self) -> Result<(), Failure> {
         let session = self.client.session;
         session.report(Level::Progress, Note::new("platform-restore-verifying"));
@@ -315,7 +320,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_file_may_name_either_version_but_no_other_change() {
+    fn the_file_may_differ_from_the_applied_one_only_in_the_release() {
         let applied = model::parse(include_str!("../../../../examples/cloudpods-kubernetes.yaml")).unwrap();
         let mut file = applied.clone();
         file.platform.as_mut().unwrap().patch = Some(99);

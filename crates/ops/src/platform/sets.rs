@@ -1,7 +1,7 @@
 //! Takes and lists the platform's backup sets.
 //!
-//! The platform keeps running, so the parts are from different moments. Their order follows the references: etcd names
-//! schemas, accounts and volumes, and rows name files. Each part is older than those that it refers to.
+//! The platform keeps running, so the parts are taken at different times. Their order follows the references: etcd
+//! refers to schemas, accounts and volumes, and rows refer to files. Each part is older than those that it refers to.
 
 use runner::actions::backup::HostPurpose;
 use wire::Note;
@@ -46,7 +46,7 @@ fn incomplete_set_error(why: Note) -> Failure {
     Failure::input(Note::new("platform-set-lacks").with_note("why", &why))
 }
 
-/// The caller holds the run lock. The hosts back up as the applied file says, which may not be `file` yet.
+/// The caller holds the run lock. The hosts back up according to the applied file, which may not be `file` yet.
 pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetReason) -> Result<BackupSet, Failure> {
     let profile = super::managed(&file.cluster)?.0.profile();
     let (applied, mut fleet) = boxed(|| session.connect_applied_quietly(file, Required::AllHosts)).await?;

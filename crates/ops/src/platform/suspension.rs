@@ -1,4 +1,4 @@
-//! Stops all pods for a restore, and reads how far an interrupted one has come.
+//! Stops all pods for a restore, and reads the progress of an interrupted restore.
 
 use std::time::Duration;
 
@@ -13,14 +13,14 @@ use wire::{Note, Resource, query};
 use crate::cluster_file::comma_separated;
 use crate::failure::Failure;
 
-/// For a node's pods to exit.
+/// The time for a node's pods to exit.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(600);
 
 fn nodes(cluster: &Cluster) -> Vec<&HostName> {
     cluster.nodes().into_iter().map(|node| &node.name).collect()
 }
 
-/// The pods of an unreachable node could go on writing to the database and the volumes.
+/// The pods of an unreachable node could continue writing to the database and the volumes.
 pub(super) fn require_all_nodes(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
     let absent = comma_separated(nodes(cluster).into_iter().filter(|node| !fleet.links.contains_key(*node)));
     if absent.is_empty() {
@@ -35,13 +35,13 @@ pub(super) async fn read(cluster: &Cluster, fleet: &Fleet) -> Vec<Option<Suspens
     let nodes = nodes(cluster);
     let request = |host: &HostName| nodes.contains(&host).then(|| call::facts(vec![query::file(SUSPENSION).into()]));
     let answers = runner::connection::fleet::call_each(&fleet.links, FACTS_TIMEOUT, request).await;
-    let of = |node: &&HostName| {
+    let suspension_of = |node: &&HostName| {
         Suspension::parse(answers.get(*node)?.as_ref().ok()?.get(&query::file(SUSPENSION))?.as_ref()?)
     };
-    nodes.iter().map(of).collect()
+    nodes.iter().map(suspension_of).collect()
 }
 
-/// Only if every node is still suspended has no pod changed the restored data.
+/// Whether all nodes are still suspended with `set` restored. Otherwise a pod may have changed the restored data.
 pub(super) fn is_data_restored(nodes: &[Option<Suspension>], set: &str) -> bool {
     !nodes.is_empty() && nodes.iter().all(|node| node.as_ref().is_some_and(|it| it.data_restored && it.set == set))
 }
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_data_is_restored_again_unless_every_node_vouches_for_it() {
+    fn data_counts_as_restored_only_if_every_node_reports_the_same_set() {
         let node = |set: &str, data_restored| Some(Suspension { set: set.to_owned(), data_restored });
         for (nodes, expected) in [
             (vec![node("a", true), node("a", true)], true),

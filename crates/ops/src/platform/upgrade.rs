@@ -1,4 +1,4 @@
-//! What a plan says about the backup set that precedes an upgrade.
+//! Describes the backup set that precedes an upgrade, for the plan.
 
 use model::Cluster;
 use wire::Note;
@@ -11,7 +11,7 @@ pub(crate) struct Upgrade {
 }
 
 impl Upgrade {
-    /// `cluster` has the inputs of a run.
+    /// `cluster` must have its run inputs loaded.
     pub fn of(cluster: &Cluster) -> Option<Self> {
         Some(Self { from: cluster.install()?.inputs.as_ref()?.upgrade_from.clone()? })
     }

@@ -33,16 +33,16 @@ pub(crate) struct CaRotation<'a> {
     session: &'a Session,
     file: &'a ClusterFile,
     cause: Cause,
-    /// `None`: the last run has begun.
+    /// `None` if the last run has started.
     phase: Option<Phase>,
     /// Whether the servers for external clients keep their root.
     external_root_stays: bool,
     external_root: String,
-    /// The key with which they could keep it, if this machine lacks it.
+    /// The path of the key that is needed to keep the external root, if this machine lacks it.
     pub missing_key: Option<PathBuf>,
-    /// Where the new root certificate is, if external clients need it.
+    /// The path of the new root certificate, if external clients need it.
     root_to_distribute: Option<PathBuf>,
-    /// Hosts that were removed since the rotation began, and therefore know the new CAs too.
+    /// Hosts that were removed since the rotation began, and therefore had the new CAs' keys too.
     exposed_to: Vec<String>,
     /// The CAs of Kubernetes that are rotated as well.
     kubernetes_cas: Vec<&'static str>,
@@ -54,19 +54,20 @@ impl<'a> CaRotation<'a> {
         let keep_outside = cause == Cause::Request { keep_outside: true };
         let state = runner::observe::health::stored_state(&mut session.connect(file).await?).await?;
         let phase = (!(state.secrets.forgetting && state.lost.is_empty())).then(|| Phase::of(&state.secrets));
-        let (due, trusted) = (external_ca::pending_rotation_keeps_root(&state), file.cluster.has_external_ca_clients());
-        if keep_outside && trusted && due == Some(false) {
+        let (pending_keeps_root, has_external_clients) =
+            (external_ca::pending_rotation_keeps_root(&state), file.cluster.has_external_ca_clients());
+        if keep_outside && has_external_clients && pending_keeps_root == Some(false) {
             return Err(Failure::input(Note::new("authority-outside-due")));
         }
-        let begins = phase == Some(Phase::Settled);
-        if let Some(path) =
-            external_ca::missing_key(&state.secrets, &file.directory).filter(|_| keep_outside && trusted && begins)
+        let is_starting = phase == Some(Phase::Settled);
+        if let Some(path) = external_ca::missing_key(&state.secrets, &file.directory)
+            .filter(|_| keep_outside && has_external_clients && is_starting)
         {
             return Err(Failure::input(Note::new("authority-outside-needs-key").with("path", path.display())));
         }
-        let missing_key = external_ca::required_missing_key(&state.secrets, &file.directory).filter(|_| begins);
-        let stays = match begins {
-            true => due.unwrap_or(keep_outside) && missing_key.is_none(),
+        let missing_key = external_ca::required_missing_key(&state.secrets, &file.directory).filter(|_| is_starting);
+        let keeps_root = match is_starting {
+            true => pending_keeps_root.unwrap_or(keep_outside) && missing_key.is_none(),
             false => state.secrets.outside.as_ref().is_some_and(|outside| outside.retirement != Retirement::Due),
         };
         Ok(Self {
@@ -74,12 +75,12 @@ impl<'a> CaRotation<'a> {
             file,
             cause,
             phase,
-            external_root_stays: trusted && stays,
+            external_root_stays: has_external_clients && keeps_root,
             external_root: external_ca::root(&state.secrets).to_owned(),
             missing_key,
-            root_to_distribute: (trusted && !stays).then(|| file.directory.join(ROOT_CERTIFICATE)),
-            kubernetes_cas: replace::due(&state.secrets, begins && cause != Cause::Removal),
-            exposed_to: if begins { vec![] } else { state.lost },
+            root_to_distribute: (has_external_clients && !keeps_root).then(|| file.directory.join(ROOT_CERTIFICATE)),
+            kubernetes_cas: replace::due(&state.secrets, is_starting && cause != Cause::Removal),
+            exposed_to: if is_starting { vec![] } else { state.lost },
         })
     }
 
@@ -92,12 +93,12 @@ impl<'a> CaRotation<'a> {
         Rotation::Authorities { outside: !self.external_root_stays, of_engines: self.cause != Cause::Removal }
     }
 
-    /// The first run that is left. The later ones restart the same servers.
+    /// The first remaining run. The later ones restart the same servers.
     pub fn first_run(&self) -> Rotation {
         if self.phase == Some(Phase::Settled) { self.next_phase() } else { Rotation::RepeatPhase }
     }
 
-    /// Runs the confirmed rotation. `unattended`: no operator is there to distribute the new root certificate.
+    /// Runs the confirmed rotation. `unattended`: no operator is present to distribute the new root certificate.
     pub async fn run(mut self, unattended: bool) -> Result<(), Failure> {
         let (session, file) = (self.session, self.file);
         self.remaining_runs(unattended).await?;
@@ -147,8 +148,8 @@ impl<'a> CaRotation<'a> {
                 return Err(unfinished(true));
             }
             session.report(Level::Paragraph, title);
-            let renew = if number == first { self.first_run() } else { self.next_phase() };
-            let report = run::run(session, file, &RunOptions::default(), Mode::confirmed(renew)).await?;
+            let rotation = if number == first { self.first_run() } else { self.next_phase() };
+            let report = run::run(session, file, &RunOptions::default(), Mode::confirmed(rotation)).await?;
             if !report.as_ref().is_some_and(run::reached_all_hosts) {
                 return Err(unfinished(report.is_none_or(|report| report.stopped)));
             }
@@ -172,7 +173,8 @@ impl<'a> CaRotation<'a> {
     }
 }
 
-/// Such as a lost host that was switched on again: it would drop out of its group just when a member restarts.
+/// Fails if a foreign member is running, such as a lost host that was powered on again. It would drop out of its group
+/// just when another member restarts.
 pub(super) async fn refuse_foreign_members(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
     let health = status::health(session, file).await?;
     let notes = || health.components.iter().flat_map(|component| &component.notes).map(|(_, note)| note);
@@ -186,22 +188,22 @@ pub(super) async fn refuse_foreign_members(session: &Session, file: &ClusterFile
     }
 }
 
-/// The effects of a new root that clients notice.
+/// Describes the client-visible effects of a new root CA.
 pub(crate) fn describe_impact(
     preview: &mut Preview,
     cluster: &Cluster,
     missing_key: Option<&Path>,
-    external_root_stays: bool,
+    keeps_external_root: bool,
 ) {
     preview.add_cautions(missing_key.map(|path| Note::new("authority-outside-no-key").with("path", path.display())));
     let has_single_member = cluster.database_members().len() == 1 || cluster.etcd_members().len() == 1;
     let effects = [
         has_single_member.then(|| Note::new("authority-pauses")),
         cluster.glusterfs().filter(|volume| volume.tls).map(|_| Note::new("authority-locks")),
-        (cluster.has_external_ca_clients() && !external_root_stays).then(|| Note::new("authority-outside")),
+        (cluster.has_external_ca_clients() && !keeps_external_root).then(|| Note::new("authority-outside")),
     ];
     preview.add_cautions(effects.into_iter().flatten());
-    if external_root_stays {
+    if keeps_external_root {
         preview.add(Level::Info, Note::new("authority-outside-stays"));
     }
 }

@@ -52,7 +52,7 @@ pub(super) fn first_run(resumes: bool) -> Rotation {
 pub(super) async fn rotate(session: &Session, file: &ClusterFile, resumes: bool) -> Result<(), Failure> {
     apply(session, file, first_run(resumes)).await?;
     let mut key = settled_key(session, file).await?;
-    // A step that had to be retried may have used up the first run's passes.
+    // The first run may have used up its passes if a step was retried.
     if key.is_none() {
         apply(session, file, Rotation::Nothing).await?;
         key = settled_key(session, file).await?;
@@ -63,8 +63,8 @@ pub(super) async fn rotate(session: &Session, file: &ClusterFile, resumes: bool)
     Ok(())
 }
 
-async fn apply(session: &Session, file: &ClusterFile, renew: Rotation) -> Result<(), Failure> {
-    let mode = Mode { explains_resumption: true, ..Mode::confirmed(renew) };
+async fn apply(session: &Session, file: &ClusterFile, rotation: Rotation) -> Result<(), Failure> {
+    let mode = Mode { explains_resumption: true, ..Mode::confirmed(rotation) };
     match run::run(session, file, &RunOptions::default(), mode).await? {
         Some(report) if run::reached_all_hosts(&report) => Ok(()),
         report => Err(unfinished(report.is_none_or(|report| report.stopped))),

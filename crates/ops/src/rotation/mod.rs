@@ -86,7 +86,7 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
     if let Some(rotation) = rotation {
         session.phase(Phase::RotateCa, rotation.run(options.unattended)).await?;
     }
-    // Last, so that a former node's certificates no longer open etcd when the Secrets are rewritten.
+    // Rotate this key last, so that etcd already rejects a removed node's certificates when the Secrets are rewritten.
     if scope.encryption_key {
         session.phase(Phase::RotateEncryptionKey, encryption_key::rotate(session, file, resumes)).await?;
     }
@@ -111,9 +111,9 @@ async fn confirm(
     runs.extend(
         scope.encryption_key.then(|| (Note::new("rotate-plan-encryption-key"), encryption_key::first_run(resumes_key))),
     );
-    let (mut preview, mut has_steps, several) = (Preview::default(), false, runs.len() > 1);
-    for (title, renew) in runs {
-        let mode = mode(file, renew);
+    let (mut preview, mut has_steps, has_several_runs) = (Preview::default(), false, runs.len() > 1);
+    for (title, run_rotation) in runs {
+        let mode = mode(file, run_rotation);
         // Without its files, the platform would keep a password that no longer works.
         if mode.releases
             && let Some(missing) = crate::platform::inputs::read(session, &file.path, &mut file.cluster.clone())?
@@ -122,7 +122,7 @@ async fn confirm(
         }
         let (inputs, mut fleet) = crate::inputs::load(session, file, &RunOptions::default(), &mode).await?;
         // Each run must reach every host before the next one starts.
-        if several && !fleet.absent.is_empty() {
+        if has_several_runs && !fleet.absent.is_empty() {
             return Err(fleet.explain(Note::new("rotate-needs-all")).into());
         }
         let plan = runner::execution::forecast::plan_complete_run(&inputs, &mut fleet)
@@ -146,21 +146,21 @@ async fn confirm(
 }
 
 /// The platform gets its new passwords in the same run.
-fn mode(file: &ClusterFile, renew: Rotation) -> Mode {
+fn mode(file: &ClusterFile, rotation: Rotation) -> Mode {
     let is_used = |name: &String| release::uses_secret(&file.cluster, name);
     Mode {
-        releases: matches!(&renew, Rotation::Passwords(names) if names.iter().any(is_used)),
-        ..Mode::confirmed(renew)
+        releases: matches!(&rotation, Rotation::Passwords(names) if names.iter().any(is_used)),
+        ..Mode::confirmed(rotation)
     }
 }
 
-/// Renews secrets that a single run distributes to all hosts.
-async fn rotate_on_all_hosts(session: &Session, file: &ClusterFile, renew: Rotation) -> Result<(), Failure> {
-    match run::run(session, file, &RunOptions::default(), mode(file, renew.clone())).await? {
+/// Rotates secrets that a single run distributes to all hosts.
+async fn rotate_on_all_hosts(session: &Session, file: &ClusterFile, rotation: Rotation) -> Result<(), Failure> {
+    match run::run(session, file, &RunOptions::default(), mode(file, rotation.clone())).await? {
         None => Err(Failure::cancelled(Note::new("secret-as-before"))),
         Some(report) if run::reached_all_hosts(&report) => Ok(()),
         Some(report) => {
-            if let Some(warning) = stale_console_warning(&file.cluster, &renew, &report.absent) {
+            if let Some(warning) = stale_console_warning(&file.cluster, &rotation, &report.absent) {
                 session.report(Level::Warning, warning);
             }
             Err(Failure::failed(Note::new("secret-not-everywhere")))
@@ -168,10 +168,10 @@ async fn rotate_on_all_hosts(session: &Session, file: &ClusterFile, renew: Rotat
     }
 }
 
-/// Each console checks its own copy of the password.
-fn stale_console_warning(cluster: &Cluster, renew: &Rotation, absent: &BTreeMap<HostName, Note>) -> Option<Note> {
+/// Warns that consoles on unreachable hosts still accept the old password, because each checks its own copy.
+fn stale_console_warning(cluster: &Cluster, rotation: &Rotation, absent: &BTreeMap<HostName, Note>) -> Option<Note> {
     let is_rotated =
-        matches!(renew, Rotation::Passwords(accounts) if accounts.iter().any(|it| it == Console::PASSWORD));
+        matches!(rotation, Rotation::Passwords(accounts) if accounts.iter().any(|it| it == Console::PASSWORD));
     let control = cluster.with_role(Role::Control).into_iter().map(|host| &host.name);
     let hosts = comma_separated(control.filter(|host| absent.contains_key(*host)));
     (is_rotated && !hosts.is_empty()).then(|| Note::new("console-password-stale").with("hosts", hosts))

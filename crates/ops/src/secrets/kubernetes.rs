@@ -16,7 +16,7 @@ pub struct FileProblems {
     pub unreadable: Vec<Note>,
 }
 
-/// Variables and prompts are left out: they are often supplied only for `apply`.
+/// Variables and prompts are skipped: they are often supplied only for `apply`.
 pub fn check_kubernetes_files(session: &Session, cluster: &Cluster) -> FileProblems {
     let is_checked = |reference: &Reference<'_>| {
         cluster.kubernetes.is_some()
@@ -44,7 +44,7 @@ mod tests {
     use crate::session::tests::unattended;
 
     #[test]
-    fn a_missing_file_is_a_warning_and_a_wrong_one_is_refused() {
+    fn a_missing_file_is_a_warning_and_an_invalid_one_is_an_error() {
         let account = |source: &str| format!("account: {{ user: me, passwordFrom: {{ {source} }} }}");
         for (settings, invalid, unreadable) in [
             ("caFile: /nonexistent/ca.crt".to_owned(), "", "ca-file-unreadable"),

@@ -38,7 +38,7 @@ const DATABASE_CA_INVALID: &str = "database-ca-invalid";
 #[derive(PartialEq)]
 struct Reference<'c> {
     cluster: &'c str,
-    /// Such as `notify.webhook.urlFrom`.
+    /// The key's path, such as `notify.webhook.urlFrom`.
     key: String,
     /// The names of its values in the cluster state.
     names: Vec<String>,
@@ -155,14 +155,15 @@ impl Reference<'_> {
         value
     }
 
-    /// `None` if the reference is new or was edited: the operator then wants another value than the deployed one.
+    /// The deployed values. `None` if the reference is new or was edited, because the operator then wants a different
+    /// value.
     fn deployed(&self, state: &ClusterState) -> Option<Values> {
         let applied = model::parse(&state.file).ok()?;
         references(&applied).iter().find(|other| other.names == self.names && other.source == self.source)?;
         self.names.iter().map(|name| Some((name.clone(), deployed(&state.secrets, name)?.clone()))).collect()
     }
 
-    /// The warning with which the deployed values replace `local`. `None` if `local` is wrong rather than unavailable.
+    /// The warning that the deployed values replace `local`. `None` if `local` is invalid rather than unavailable.
     fn fallback_warning(&self, session: &Session, local: &Result<Values, Failure>, deployed: &Values) -> Option<Note> {
         let error = local.as_ref().err().and_then(Failure::note);
         let kept = |kind: &str, source: &str| Note::new("secret-kept").with("kind", kind).with("source", source);
@@ -188,7 +189,8 @@ fn is_unreadable(note: &Note) -> bool {
     [code::SECRET_FILE_UNREADABLE, code::TLS_UNREADABLE, CA_UNREADABLE].contains(&note.code.as_str())
 }
 
-/// Whether a file was read and is wrong. No deployed value replaces it, so it is reported without connecting to the hosts.
+/// Whether a file is readable but invalid. No deployed value replaces it, so it is reported without connecting to the
+/// hosts.
 fn is_invalid(failure: &Failure) -> bool {
     let Some(note) = failure.note() else { return false };
     match note.code.as_str() {
@@ -224,7 +226,7 @@ pub(crate) fn read_database_ca(session: &Session, path: &Path) -> Result<String,
     })
 }
 
-/// Only the certificates: the file may also contain a key, and hosts get a copy that every user can read.
+/// Returns only the certificates: the file may also contain a key, and the copy on the hosts is world-readable.
 fn read_ca(session: &Session, path: &Path, invalid: &str) -> Result<String, Failure> {
     let text = files::pem(&runner::connection::targets::expand_home(path, &session.settings.home), CA_UNREADABLE)?;
     let blocks =
@@ -271,7 +273,7 @@ pub(crate) fn readable(session: &Session, cluster: &Cluster) -> Vec<Secret> {
     values.flat_map(Values::into_values).collect()
 }
 
-/// The passwords of accounts and services that are readable here and differ from the `deployed` ones.
+/// The passwords of accounts and services that are readable locally and differ from the `deployed` ones.
 pub fn changed_passwords(session: &Session, cluster: &Cluster, deployed: &Values) -> Vec<String> {
     let logins = cluster.database.iter().flat_map(|d| d.logins()).map(|(user, source)| (user.to_owned(), source));
     let references = references(cluster);
@@ -289,7 +291,7 @@ pub struct LocalSecrets<'c> {
     session: &'c Session,
     cluster: &'c Cluster,
     values: Values,
-    /// An error, or the empty answer to a prompt.
+    /// References that yielded an error, or an empty answer to a prompt.
     unresolved: Vec<(Reference<'c>, Result<Values, Failure>)>,
 }
 
@@ -307,7 +309,7 @@ impl<'c> LocalSecrets<'c> {
         Ok(local)
     }
 
-    /// Fills the gaps from the cluster state on these hosts.
+    /// Takes the unresolved values from the cluster state on these hosts.
     pub async fn complete(self, fleet: &mut Fleet) -> Result<Values, Failure> {
         if self.unresolved.is_empty() {
             return Ok(self.values);
@@ -320,7 +322,7 @@ impl<'c> LocalSecrets<'c> {
         self.complete_from(state.as_ref())
     }
 
-    /// Fills the gaps from `state`, and warns about each once per command.
+    /// Takes the unresolved values from `state`, and warns about each once per command.
     fn complete_from(self, state: Option<&ClusterState>) -> Result<Values, Failure> {
         let (session, cluster) = (self.session, self.cluster);
         let (values, warnings) = self.resolve(state.filter(|state| state.cluster == cluster.name))?;

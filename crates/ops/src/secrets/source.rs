@@ -13,7 +13,7 @@ use crate::failure::Failure;
 use crate::frontend::{SecretOrigin, SecretPrompt};
 use crate::session::{Session, boxed};
 
-/// How often a passphrase may be wrong, as with `ssh`.
+/// The number of passphrase attempts, as in `ssh`.
 const ATTEMPTS: usize = 3;
 
 /// Resolves the SSH targets and credentials of all hosts.
@@ -21,7 +21,7 @@ pub async fn ssh_targets(session: &Session, cluster: &Cluster) -> Result<Vec<Tar
     targets_of(session, &cluster.name, &cluster.hosts).await
 }
 
-/// The same for a host whose cluster is not known yet.
+/// Like [`ssh_targets`], for a host whose cluster is not known yet.
 pub async fn ssh_target(session: &Session, host: &Host) -> Result<Target, Failure> {
     let target = targets_of(session, host.name.as_str(), std::slice::from_ref(host)).await?.pop();
     target.ok_or_else(|| Failure::input(Note::new("host-absent").with("host", &host.name)))
@@ -30,7 +30,7 @@ pub async fn ssh_target(session: &Session, host: &Host) -> Result<Target, Failur
 async fn targets_of(session: &Session, cluster: &str, hosts: &[Host]) -> Result<Vec<Target>, Failure> {
     let (mut keys, home) = (Keys::new(session.settings.ssh_agent.clone()).await, &session.settings.home);
     let mut login = Login { session: session.clone(), cluster: cluster.into(), hosts: hosts.to_vec(), asked: vec![] };
-    // The action keeps the targets, which keep this session: that would be a cycle.
+    // Avoid a reference cycle: the action holds the targets, which hold this session.
     login.session.action = None;
     let targets = runner::connection::targets::targets(hosts, home, &mut keys, &mut login)?;
     Ok(boxed(|| runner::connection::ssh_config::attach(targets, hosts, home, keys, Box::new(login))).await?)
@@ -63,18 +63,18 @@ fn ssh_keys(hosts: &[Host], source: &SecretSource) -> String {
 
 impl Operator for Login {
     fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note> {
-        let repetition = self.asked.iter().filter(|asked| *asked == source).count();
+        let repetition = self.asked.iter().filter(|earlier| *earlier == source).count();
         self.asked.push(source.clone());
         let key = ssh_keys(&self.hosts, source);
         read_secret(&self.session, source, SecretOrigin { cluster: &self.cluster, key: &key, repetition })
     }
 
-    fn passphrase(&mut self, key: &Path, wrong: usize) -> Result<Option<Secret>, Note> {
-        if wrong == ATTEMPTS {
+    fn passphrase(&mut self, key: &Path, failed_attempts: usize) -> Result<Option<Secret>, Note> {
+        if failed_attempts == ATTEMPTS {
             return Ok(None);
         }
-        // Without an answer, the error about the key says what to do.
-        let answer = self.session.frontend.secret(SecretPrompt::Passphrase { key, retry: wrong > 0 });
+        // Without an answer, the error about the key explains the remedy.
+        let answer = self.session.frontend.secret(SecretPrompt::Passphrase { key, retry: failed_attempts > 0 });
         Ok(answer.ok().filter(|secret| !secret.expose().is_empty()))
     }
 }
@@ -116,7 +116,7 @@ mod tests {
     use super::first_line;
 
     #[test]
-    fn a_password_is_the_same_however_its_file_was_saved() {
+    fn password_files_are_read_regardless_of_encoding_bom_and_line_ending() {
         let utf16 = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
         for bytes in [
             b" h\xc3\xa9 #1 ".to_vec(),

@@ -14,14 +14,14 @@ pub(super) fn is_intact(path: &Path) -> Result<bool, Failure> {
         Failure::input(Note::new("snapshot-unreadable").with("path", path.display()).with("error", error))
     };
     let mut file = File::open(path).map_err(unreadable)?;
-    let (mut proof, mut buffer) = (SnapshotVerifier::default(), vec![0; 1 << 20]);
+    let (mut verifier, mut buffer) = (SnapshotVerifier::default(), vec![0; 1 << 20]);
     loop {
         match file.read(&mut buffer).map_err(unreadable)? {
             0 => break,
-            read => proof.update(buffer.get(..read).unwrap_or_default()),
+            read => verifier.update(buffer.get(..read).unwrap_or_default()),
         }
     }
-    Ok(proof.is_intact())
+    Ok(verifier.is_intact())
 }
 
 pub(super) fn unwritable(path: &Path, error: &std::io::Error) -> Failure {

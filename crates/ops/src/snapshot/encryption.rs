@@ -39,12 +39,12 @@ fn used_keys(snapshot: &Path) -> std::io::Result<BTreeSet<String>> {
     Ok(names)
 }
 
-/// The keys that the cluster needs in addition to its `own`. Fails if the `.pki` file lacks one of them.
-pub(super) fn keys_to_import(snapshot: &Path, own: &Keyring) -> Result<Option<Keyring>, Failure> {
+/// The keys that the cluster needs in addition to its `current`. Fails if the `.pki` file lacks one of them.
+pub(super) fn keys_to_import(snapshot: &Path, current: &Keyring) -> Result<Option<Keyring>, Failure> {
     let unreadable = |error: std::io::Error| {
         Failure::input(Note::new("snapshot-unreadable").with("path", snapshot.display()).with("error", error))
     };
-    let needed = &used_keys(snapshot).map_err(unreadable)? - &own.names();
+    let needed = &used_keys(snapshot).map_err(unreadable)? - &current.names();
     let path = pki_path(snapshot);
     let imported = saved_keys(&path).filter(|name| needed.contains(name));
     let missing = Vec::from_iter(&needed - &imported.names());

@@ -10,7 +10,7 @@ use crate::failure::Failure;
 #[derive(Clone, Copy)]
 pub(super) struct Etcd {
     pub of: EtcdInstance,
-    /// Kubernetes stores its data there: in its own etcd, or in the cluster's if they share one.
+    /// Whether Kubernetes stores its data in this etcd, which is its own or shared with the cluster.
     pub has_kubernetes: bool,
 }
 

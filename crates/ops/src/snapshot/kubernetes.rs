@@ -14,14 +14,14 @@ use wire::encryption::Keyring;
 use super::checksum::unwritable;
 use crate::failure::Failure;
 
-/// Whether any run of `length` consecutive bytes in the file satisfies `sought`.
-pub(super) fn any_window(path: &Path, length: usize, mut sought: impl FnMut(&[u8]) -> bool) -> io::Result<bool> {
-    let (mut file, mut piece) = (File::open(path)?, Vec::new());
-    while (&mut file).take(1 << 20).read_to_end(&mut piece)? > 0 {
-        if piece.windows(length.max(1)).any(&mut sought) {
+/// Whether any run of `length` consecutive bytes in the file satisfies `predicate`.
+pub(super) fn any_window(path: &Path, length: usize, mut predicate: impl FnMut(&[u8]) -> bool) -> io::Result<bool> {
+    let (mut file, mut buffer) = (File::open(path)?, Vec::new());
+    while (&mut file).take(1 << 20).read_to_end(&mut buffer)? > 0 {
+        if buffer.windows(length.max(1)).any(&mut predicate) {
             return Ok(true);
         }
-        piece.drain(..piece.len().saturating_sub(length));
+        buffer.drain(..buffer.len().saturating_sub(length));
     }
     Ok(false)
 }
@@ -31,19 +31,19 @@ fn contains(path: &Path, text: &str) -> io::Result<bool> {
 }
 
 /// A warning if the minor version that kubeadm recorded in the snapshot differs from the running one.
-pub(super) fn minor_version_warning(snapshot: &Path, runs: u32) -> Option<Note> {
+pub(super) fn minor_version_warning(snapshot: &Path, running: u32) -> Option<Note> {
     const VERSION_PREFIX: &[u8] = b"\nkubernetesVersion: v1.";
     let mut minors = BTreeSet::new();
-    let note = |bytes: &[u8]| {
+    let collect_minor = |bytes: &[u8]| {
         minors.extend(
             bytes.strip_prefix(VERSION_PREFIX).and_then(|digits| str::from_utf8(digits).ok()?.parse::<u32>().ok()),
         );
         false
     };
-    any_window(snapshot, VERSION_PREFIX.len() + 2, note).ok()?;
+    any_window(snapshot, VERSION_PREFIX.len() + 2, collect_minor).ok()?;
     // Old revisions and free pages still contain earlier versions.
-    let of = minors.last().filter(|of| **of != runs)?;
-    Some(Note::new("snapshot-other-minor").with("of", format!("1.{of}")).with("runs", format!("1.{runs}")))
+    let recorded = minors.last().filter(|recorded| **recorded != running)?;
+    Some(Note::new("snapshot-other-minor").with("of", format!("1.{recorded}")).with("runs", format!("1.{running}")))
 }
 
 /// Whether a snapshot contains Kubernetes data. Restoring any other one would make the kubelets terminate all pods.
@@ -57,7 +57,7 @@ pub(super) fn pki_path(snapshot: &Path) -> PathBuf {
     path.into()
 }
 
-/// The cluster's CAs with the marks of its former ones, and its encryption keys.
+/// The cluster's CAs with the marks that identify its former ones, and its encryption keys.
 pub(super) async fn current_pki(fleet: &mut Fleet) -> Result<((Authorities, Vec<String>), Keyring), runner::Error> {
     let secrets = runner::observe::health::stored_secrets(fleet).await?;
     let authorities = Authorities::of(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;
@@ -71,30 +71,30 @@ pub(super) fn write_pki(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failu
     Ok(path)
 }
 
-/// The snapshot's CAs if they must replace the cluster's `own`, and a warning for the operator.
+/// The snapshot's CAs if they must replace the cluster's `current`, and a warning for the operator.
 pub(super) fn authorities_to_restore(
     snapshot: &Path,
-    (own, former): &(Authorities, Vec<String>),
+    (current, former): &(Authorities, Vec<String>),
 ) -> Result<(Option<Authorities>, Option<Note>), Failure> {
     let path = pki_path(snapshot);
     let note = |code: &str| Note::new(code).with("path", path.display());
-    let has = |authorities: &Authorities| contains(snapshot, authorities.mark()).unwrap_or(false);
-    let earlier = || Note::new("kubernetes-authorities-replaced");
+    let is_in_snapshot = |authorities: &Authorities| contains(snapshot, authorities.mark()).unwrap_or(false);
+    let rotated_warning = || Note::new("kubernetes-authorities-replaced");
     let bytes = match fs::read(&path) {
         Ok(bytes) => bytes,
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            let was_own = || former.iter().any(|mark| contains(snapshot, mark).unwrap_or(false));
-            let said = || if was_own() { earlier() } else { note("kubernetes-authorities-missing") };
-            return Ok((None, (!has(own)).then(said)));
+            let had_former_ca = || former.iter().any(|mark| contains(snapshot, mark).unwrap_or(false));
+            let warning = || if had_former_ca() { rotated_warning() } else { note("kubernetes-authorities-missing") };
+            return Ok((None, (!is_in_snapshot(current)).then(warning)));
         }
         Err(error) => return Err(Failure::input(note("snapshot-unreadable").with("error", error))),
     };
-    match textfile::decode(&bytes).ok().and_then(|text| Authorities::read(&Secret::new(text))).filter(has) {
+    match textfile::decode(&bytes).ok().and_then(|text| Authorities::read(&Secret::new(text))).filter(is_in_snapshot) {
         None => Err(Failure::input(note("kubernetes-authorities-unfit"))),
         // CAs that the cluster has rotated since must not be restored.
-        Some(theirs) if theirs.mark() == own.mark() => Ok((None, None)),
-        Some(theirs) if former.iter().any(|mark| mark == theirs.mark()) => Ok((None, Some(earlier()))),
-        Some(theirs) => Ok((Some(theirs), Some(note("kubernetes-authorities-return")))),
+        Some(saved) if saved.mark() == current.mark() => Ok((None, None)),
+        Some(saved) if former.iter().any(|mark| mark == saved.mark()) => Ok((None, Some(rotated_warning()))),
+        Some(saved) => Ok((Some(saved), Some(note("kubernetes-authorities-return")))),
     }
 }
 
@@ -103,15 +103,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_newest_version_in_a_snapshot_is_compared() {
+    fn the_version_warning_uses_the_newest_minor_in_the_snapshot() {
         let snapshot = tempfile::NamedTempFile::new().unwrap();
-        let said = |runs| minor_version_warning(snapshot.path(), runs).map(|note| note.to_string());
-        assert_eq!(said(29), None, "nothing is noted");
+        let warning = |running| minor_version_warning(snapshot.path(), running).map(|note| note.to_string());
+        assert_eq!(warning(29), None, "no version is recorded");
         // The newer version comes first, and spans the boundary of the read buffer.
-        let noted = "\nkubernetesVersion: v1.30.3\n\0\nkubernetesVersion: v1.29.4\n";
-        fs::write(snapshot.path(), "\0".repeat((1 << 20) - 10) + noted).unwrap();
-        assert_eq!(said(30), None);
-        assert_eq!(said(29).unwrap(), "snapshot-other-minor of=1.30 runs=1.29");
-        assert_eq!(said(31).unwrap(), "snapshot-other-minor of=1.30 runs=1.31");
+        let versions = "\nkubernetesVersion: v1.30.3\n\0\nkubernetesVersion: v1.29.4\n";
+        fs::write(snapshot.path(), "\0".repeat((1 << 20) - 10) + versions).unwrap();
+        assert_eq!(warning(30), None);
+        assert_eq!(warning(29).unwrap(), "snapshot-other-minor of=1.30 runs=1.29");
+        assert_eq!(warning(31).unwrap(), "snapshot-other-minor of=1.30 runs=1.31");
     }
 }

@@ -42,13 +42,14 @@ pub(crate) struct Prepared {
     etcd: Etcd,
     pub fleet: Fleet,
     members: Members,
-    /// Of the run in which the other members join.
+    /// The mode of the run in which the other members join.
     mode: Mode,
     ca_warning: Option<Note>,
 }
 
 impl Prepared {
-    /// For a workflow that has its own confirmation, and has compared the file with the applied one.
+    /// Prepares a Kubernetes restore for a workflow that has its own confirmation, and has compared the file with the
+    /// applied one.
     pub async fn of_kubernetes(
         session: &Session,
         file: &ClusterFile,
@@ -101,15 +102,16 @@ impl Prepared {
         [self.other_minor(file), self.ca_warning.clone(), database_warning(&self.members)].into_iter().flatten()
     }
 
-    /// `then` is done after the data has been replaced, and before Kubernetes starts again.
-    pub async fn execute(self, session: &Session, file: &ClusterFile, then: Steps) -> Result<Report, Failure> {
+    /// `extra_steps` run after the data has been replaced, and before Kubernetes starts again.
+    pub async fn execute(self, session: &Session, file: &ClusterFile, extra_steps: Steps) -> Result<Report, Failure> {
         let (cluster, Self { options, etcd, mut fleet, members, mode, .. }) = (&file.cluster, self);
         let replaces_cas = mode.authorities.is_some();
         // A plain `apply` cannot continue until the `.pki` file has been imported.
         let needs_pki = replaces_cas || mode.encryption_keys.is_some();
-        let then = [if replaces_cas { unenrol(cluster) } else { vec![] }, then].concat();
+        let extra_steps = [if replaces_cas { unenrol(cluster) } else { vec![] }, extra_steps].concat();
         let (from, holder) = (options.snapshot.as_path(), session.settings.lock_holder());
-        let restore = snapshot::restore(etcd.component(), cluster, &mut fleet, &members.facts, (from, then), holder);
+        let restore =
+            snapshot::restore(etcd.component(), cluster, &mut fleet, &members.facts, (from, extra_steps), holder);
         let recover_with = session.phase(Phase::RestoreEtcd, restore).await?;
         drop(fleet);
         let flag = recover_with.as_ref().map(|host| format!(" --recover-with {host}")).unwrap_or_default();
@@ -142,7 +144,7 @@ fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<Etcd, 
     Ok(etcd)
 }
 
-/// No data is replaced unless the run that follows is possible.
+/// Checks the run in which the members rejoin, before any data is replaced.
 async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Result<(), Failure> {
     let (inputs, mut fleet) = crate::inputs::load(session, file, &RunOptions::default(), mode).await?;
     runner::execution::forecast::after_restore(&inputs, &mut fleet).await.map_err(|error| file.failure(error))

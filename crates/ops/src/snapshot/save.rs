@@ -39,9 +39,9 @@ pub async fn list(session: &Session, file: &ClusterFile, kubernetes: bool) -> Re
     listed(&mut Client::for_snapshots(session, file).await?, etcd.of).await
 }
 
-async fn listed(client: &mut Client<'_>, of: EtcdInstance) -> Result<Vec<ListedSnapshot>, Failure> {
+async fn listed(client: &mut Client<'_>, instance: EtcdInstance) -> Result<Vec<ListedSnapshot>, Failure> {
     let listing = client.list().await?;
-    match (of, components::kubernetes_backup_warning(&client.file.cluster)) {
+    match (instance, components::kubernetes_backup_warning(&client.file.cluster)) {
         (EtcdInstance::Cluster, _) => Ok(listing.snapshots),
         (EtcdInstance::Kubernetes, Some(note)) if listing.kubernetes_snapshots.is_empty() => Err(Failure::input(note)),
         (EtcdInstance::Kubernetes, _) => Ok(listing.kubernetes_snapshots),
@@ -53,8 +53,8 @@ pub async fn save(session: &Session, file: &ClusterFile, kubernetes: bool, to: &
     let etcd = Etcd::select(&file.cluster, kubernetes)?;
     let partial = PartialFile::create(to, etcd)?;
     let (applied, mut fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
-    let present = if etcd.has_kubernetes { Some(kubernetes::current_pki(&mut fleet).await?) } else { None };
-    let authorities = present.map(|((authorities, _), keys)| encryption::with_keys(&authorities.text(), &keys));
+    let current = if etcd.has_kubernetes { Some(kubernetes::current_pki(&mut fleet).await?) } else { None };
+    let authorities = current.map(|((authorities, _), keys)| encryption::with_keys(&authorities.text(), &keys));
     let link = snapshot::member(etcd.component(), &applied.cluster, &fleet)?;
     partial.download(&link, SnapshotRequest::Take(etcd.of), authorities).await
 }
@@ -78,7 +78,7 @@ pub async fn fetch(
     if let Some(snapshot) = snapshots.iter().find(|it| it.name == name) {
         session.emit(Event::SnapshotSelected(snapshot));
     }
-    // After a total loss the latest is that of the new, empty cluster.
+    // After a total loss, the latest snapshot belongs to the new, empty cluster.
     if let Some(other) = snapshots.iter().rfind(|it| it.of_another).filter(|_| latest.is_some_and(|it| !it.of_another))
     {
         session.report(Level::Warning, Note::new("snapshot-of-another").with("name", &other.name));
@@ -123,8 +123,8 @@ struct PartialFile<'p> {
 
 impl<'p> PartialFile<'p> {
     fn create(to: &'p Path, etcd: Etcd) -> Result<Self, Failure> {
-        let beside = etcd.has_kubernetes.then(|| kubernetes::pki_path(to));
-        if let Some(path) = [Some(to), beside.as_deref()].into_iter().flatten().find(|path| path.exists()) {
+        let pki_file = etcd.has_kubernetes.then(|| kubernetes::pki_path(to));
+        if let Some(path) = [Some(to), pki_file.as_deref()].into_iter().flatten().find(|path| path.exists()) {
             return Err(Failure::input(Note::new("snapshot-exists").with("path", path.display())));
         }
         let mut part = to.as_os_str().to_owned();
@@ -156,7 +156,7 @@ impl<'p> PartialFile<'p> {
 
 impl Drop for PartialFile<'_> {
     fn drop(&mut self) {
-        // It no longer exists after the rename.
+        // After a successful rename, the partial file no longer exists.
         let _ = std::fs::remove_file(&self.part);
     }
 }

@@ -9,7 +9,7 @@ use wire::note::FILE_KEY;
 use crate::failure::Failure;
 use crate::files;
 
-/// For all manifests together, which travel to a host in one message.
+/// The limit for all manifests together, which are sent to a host in one message.
 const MAX_BYTES: usize = 8 << 20;
 
 /// A manifest that does not exist on this machine.
@@ -64,13 +64,14 @@ fn contents(root: &Path, bytes: &mut usize) -> Result<ManifestContents, Failure>
     Ok(ManifestContents { digest: net::hash::digest_bytes(texts.join("\n---\n").as_bytes()).hex().to_owned(), objects })
 }
 
-/// Adds the contents of its manifests to `cluster`, whose file is in `directory`.
+/// Adds the manifests' contents to `cluster`, whose file is in `directory`.
 pub(super) fn read(directory: &Path, home: &Path, cluster: &mut Cluster) -> Result<Vec<Missing>, Failure> {
     let (mut missing, mut bytes) = (Vec::new(), 0);
-    for Manifest { path: written, contents: read } in cluster.kubernetes.iter_mut().flat_map(|it| &mut it.manifests) {
-        let path = directory.join(runner::connection::targets::expand_home(written, home));
+    for Manifest { path: configured, contents: read } in cluster.kubernetes.iter_mut().flat_map(|it| &mut it.manifests)
+    {
+        let path = directory.join(runner::connection::targets::expand_home(configured, home));
         if path.try_exists().is_ok_and(|exists| !exists) {
-            missing.push(Missing { written: written.clone(), path });
+            missing.push(Missing { written: configured.clone(), path });
         } else {
             *read = Some(contents(&path, &mut bytes)?);
         }

@@ -1,5 +1,6 @@
-//! Reads the local files and directories under the services' `files`, and Kubernetes manifests. As with secrets, a source that
-//! is missing on this machine keeps its deployed version, so that a cluster can be recovered with only its file and an SSH key.
+//! Reads the local files and directories under the services' `files`, and Kubernetes manifests. As with secrets, a
+//! source that is missing on this machine keeps its deployed version, so that a cluster can be recovered with only its
+//! file and an SSH key.
 
 mod manifests;
 mod scan;
@@ -46,7 +47,7 @@ pub struct LocalSources {
 }
 
 impl LocalSources {
-    /// Adds the listings of the sources to `cluster`, which is that of the cluster file at `file`.
+    /// Adds the listings of the sources to `cluster`, whose cluster file is at `file`.
     pub fn read(session: &Session, file: &Path, cluster: &mut Cluster) -> Result<Self, Failure> {
         let (directory, mut missing) = (file.parent().unwrap_or(Path::new("")), Vec::new());
         for Service { name, run, .. } in &mut cluster.services {
@@ -130,7 +131,7 @@ impl LocalSources {
         Ok(())
     }
 
-    /// Fails if a missing source is new or was edited: the operator then wants something else than the hosts have.
+    /// Fails if a missing source is new or was edited: the operator then does not want the deployed version.
     fn require_deployed(&self, cluster: &Cluster, applied: Option<&Cluster>) -> Result<(), Failure> {
         let differs = |missing: &&Missing| applied.and_then(|it| missing.written_in(it)) != missing.written_in(cluster);
         match self.missing.iter().find(differs) {
@@ -152,11 +153,11 @@ mod tests {
     }
 
     #[test]
-    fn a_source_is_relative_to_the_cluster_file_and_may_be_missing_only_if_it_was_applied() {
+    fn sources_are_relative_to_the_file_and_may_be_missing_only_if_deployed() {
         let directory = tempfile::tempdir().unwrap();
         std::fs::write(directory.path().join("here"), "").unwrap();
-        let mut wanted = cluster("/opt/a: { source: here }, /opt/b: { source: gone }");
-        let local = LocalSources::read(&unattended(), &directory.path().join("cluster.yaml"), &mut wanted).unwrap();
+        let mut desired = cluster("/opt/a: { source: here }, /opt/b: { source: gone }");
+        let local = LocalSources::read(&unattended(), &directory.path().join("cluster.yaml"), &mut desired).unwrap();
         let missing: Vec<_> = local.missing().map(|note| note.args[FILE_KEY].clone()).collect();
         assert_eq!(missing, ["services[web].run.files[/opt/b].source"]);
         for (applied, accepted) in [
@@ -166,7 +167,11 @@ mod tests {
             (Some("/opt/b: inline"), false),
             (None, false),
         ] {
-            assert_eq!(local.require_deployed(&wanted, applied.map(cluster).as_ref()).is_ok(), accepted, "{applied:?}");
+            assert_eq!(
+                local.require_deployed(&desired, applied.map(cluster).as_ref()).is_ok(),
+                accepted,
+                "{applied:?}"
+            );
         }
     }
 }

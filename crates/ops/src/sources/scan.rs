@@ -13,14 +13,14 @@ use wire::text::printable;
 /// A larger file is not considered a key, because binaries contain the same marker.
 const MAX_KEY_BYTES: u64 = 64 << 10;
 
-/// What the sources of one service have used of its limits.
+/// The entries and bytes that one service's sources use, which count towards its limits.
 #[derive(Default)]
 pub(super) struct Usage {
     entries: usize,
     bytes: u64,
 }
 
-/// The entries of a source by their relative paths. No file has been read yet, so that a limit is enforced at once.
+/// The entries of a source by their relative paths. No file has been read yet, so that a limit is enforced early.
 pub(super) struct Tree(BTreeMap<String, (PathBuf, Metadata)>);
 
 fn with_path(note: Note, path: &Path) -> Note {
@@ -83,7 +83,7 @@ impl Tree {
             if metadata.is_dir() {
                 return Ok(SourceEntry::Directory);
             }
-            // A file that is growing cannot exceed the limit. The host rejects it later.
+            // `take` keeps a growing file within the limit. The host rejects such a file later.
             let hashed = File::open(path).and_then(|file| net::hash::digest_reader(&mut file.take(metadata.len())));
             let (digest, size) = hashed.map_err(unreadable(path))?;
             // Only the bit that Git tracks, so that operators with different umasks get the same plan.
@@ -112,7 +112,7 @@ mod tests {
 
     use super::*;
 
-    /// The listing of a directory with a program and a subdirectory, after `prepare`.
+    /// The listing of a directory with an executable and a subdirectory, after `prepare`.
     fn list(prepare: &dyn Fn(&Path)) -> Result<Listing, Note> {
         let parent = tempfile::tempdir().unwrap();
         let root = parent.path().join("dist");
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn files_directories_and_inner_links_are_listed() {
+    fn files_directories_and_internal_symlinks_are_listed() {
         let listing = list(&|root| {
             fs::write(root.join("static/首页 1.html"), "").unwrap();
             symlink("../server", root.join("static/.link")).unwrap();
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn other_links_special_files_and_excess_are_refused() {
+    fn unsafe_symlinks_special_files_and_oversized_sources_are_refused() {
         let many =
             |root: &Path, count: usize| (0..count).for_each(|n| fs::write(root.join(n.to_string()), "").unwrap());
         let refusal = |prepare: &dyn Fn(&Path)| list(prepare).err().map(|note| note.code).unwrap_or_default();

@@ -16,7 +16,7 @@ use wire::text::printable;
 
 use crate::failure::Failure;
 
-/// For all files together, before compression.
+/// The limit for all files together, before compression.
 const MAX_BYTES: usize = 256 << 20;
 
 #[derive(Debug, Serialize)]
@@ -25,7 +25,7 @@ pub struct Manifest {
     pub cluster: String,
     pub created_at_ms: i64,
     pub files: Vec<String>,
-    /// What could not be collected.
+    /// The items that could not be collected.
     pub missing: Vec<Omission>,
     /// Files that lack their older entries because of a limit.
     pub truncated: Vec<String>,

@@ -1,7 +1,7 @@
 //! The cluster files in a support bundle.
 //!
-//! They are converted to JSON, which is also YAML. That drops comments and resolves anchors, quoting and folding, each of
-//! which could hide a secret from a search in the text.
+//! They are converted to JSON, which is also YAML. That drops comments and resolves anchors, quoting and folding, each
+//! of which could hide a secret from a search in the text.
 
 use secret::{REDACTED, is_sensitive_name};
 use serde_json::Value;
@@ -44,7 +44,7 @@ pub(super) enum Removed {
     Parameter(String, String),
 }
 
-/// Separates a file from the values that may be secrets. `None` if it is invalid, because its secrets are then unknown.
+/// Separates a file from its possible secrets. `None` if it is invalid, because its secrets are then unknown.
 /// The values of variables are not returned: they have several notations, which [`model::Run::env`] unifies.
 pub(super) fn split(text: &str) -> Option<(Value, Vec<Removed>)> {
     model::parse(text).ok()?;
@@ -59,7 +59,8 @@ pub(super) fn split(text: &str) -> Option<(Value, Vec<Removed>)> {
             // A string under `env` is the name of the variable that supplies a secret.
             for (key, opaque) in fields.filter(|(key, value)| OPAQUE.contains(&key.as_str()) && !value.is_string()) {
                 match opaque.as_object_mut().filter(|_| key == "files") {
-                    // A source has only a path. As a secret, a name such as `server` would be redacted all over the logs.
+                    // A source has only a path. As a secret, a name such as `server` would be redacted all over the
+                    // logs.
                     Some(files) => {
                         for content in files.values_mut().filter(|file| file.get("source").is_none()) {
                             hide(content, &mut |text| removed.push(Removed::File(text)));
@@ -125,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inline_files_are_removed_and_the_paths_of_sources_are_kept() {
+    fn inline_service_files_are_redacted_and_source_paths_are_kept() {
         let service = "  services:
     - name: web
       role: control
@@ -143,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn files_of_the_control_plane_are_removed() {
+    fn inline_control_plane_files_are_redacted() {
         let (example, platform) = (include_str!("../../../../examples/kubernetes.yaml"), "  platform: { ");
         let with_file = format!("{platform}apiServer: {{ files: {{ webhook.conf: inline }} }}, ");
         let (document, removed) = split(&example.replace(platform, &with_file)).unwrap();
@@ -162,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_values_of_a_query_are_hidden() {
+    fn only_the_values_of_url_query_parameters_are_redacted() {
         for (word, expected) in
             [("http://a/b?k=v&e=&bare'", "http://a/b?k=#&e=&#'"), ("/a?", "/a?"), ("why?a", "why?a")]
         {

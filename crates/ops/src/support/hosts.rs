@@ -20,7 +20,7 @@ use wire::{ClusterState, FactQuery, Facts, Note};
 use super::archive::Archive;
 use crate::logs::tail::{self, Tail, Window};
 
-/// Each command on the host has 30 seconds.
+/// Exceeds the 30-second timeout of each command on the host.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// File names and commands. None lists the arguments or the environment of processes, which may hold unknown secrets.
@@ -40,7 +40,7 @@ const COMMANDS: [(&str, &str); 7] = [
 
 pub(super) struct Inspection {
     facts: Facts,
-    /// The contents of the files in which the host's programs get their secrets.
+    /// The contents of the files from which the host's daemons read their secrets.
     pub secret_files: Vec<Secret>,
     /// How many copies of private sources are missing from `secret_files`, wholly or in part.
     unread: usize,
@@ -63,7 +63,7 @@ fn packages(cluster: &Cluster, host: &Host) -> Query<Versions> {
     query::packages(names.into_iter().map(str::to_owned).collect())
 }
 
-/// Asks for no fact of an engine, so that one that hangs cannot delay or fail the inspection.
+/// Queries no engine, so that a hung engine cannot delay or fail the inspection.
 pub(super) async fn inspect(cluster: &Cluster, fleet: &Fleet) -> Inspections {
     let inspections = cluster.hosts.iter().filter_map(|host| {
         let link = fleet.links.get(&host.name)?;
@@ -110,7 +110,7 @@ pub(super) fn add_facts(
                 continue;
             }
         };
-        // The fields are listed, because the facts also contain the cluster's secrets.
+        // Select the fields explicitly, because the facts also contain the cluster's secrets.
         let summary = json!({
             "hostname": facts.hostname, "bootId": facts.boot_id, "clockMs": facts.clock_ms, "selinux": facts.selinux,
             "memoryMib": facts.memory_mib, "diskFreeMib": facts.disk_free_mib, "interfaces": facts.interfaces,
@@ -129,12 +129,12 @@ pub(super) fn add_facts(
         }
         let quorate =
             facts.get(&installed_version()).and_then(|output| output.as_ref().ok()?.split_whitespace().last());
-        let of_host = json!({
+        let host_versions = json!({
             "quorate": quorate, "os": facts.os, "osVersion": facts.os_version, "kernel": facts.kernel,
             "architecture": facts.architecture,
             "packages": facts.get(&packages(cluster, host)),
         });
-        versions.insert(name, of_host);
+        versions.insert(name, host_versions);
     }
     let images = states.values().max_by_key(|state| state.version()).and_then(|state| state.engines.as_ref());
     let digests =
@@ -189,19 +189,20 @@ pub(super) async fn add_logs(
 
 /// Each source gets an equal share of the remaining bytes, so that a noisy one cannot displace the others.
 async fn read_logs<'a>(link: &'a Link, sources: &'a [LogSource], window: Window) -> Vec<(&'a HostName, &'a str, Tail)> {
-    let own: Vec<_> = sources.iter().filter_map(|source| Some((source, source.units.get(&link.host)?))).collect();
-    let (mut tails, mut remaining, mut lost) = (Vec::new(), window.bytes, None);
-    for (index, (source, units)) in own.iter().enumerate() {
-        let bytes = remaining / (own.len() - index);
-        let mut tail = match &lost {
+    let host_sources: Vec<_> =
+        sources.iter().filter_map(|source| Some((source, source.units.get(&link.host)?))).collect();
+    let (mut tails, mut remaining, mut disconnect_error) = (Vec::new(), window.bytes, None);
+    for (index, (source, units)) in host_sources.iter().enumerate() {
+        let bytes = remaining / (host_sources.len() - index);
+        let mut tail = match &disconnect_error {
             None => tail::read(link, units.iter().cloned().collect(), Window { bytes, ..window }).await,
-            Some(_) => Tail { error: lost.clone(), ..Tail::default() },
+            Some(_) => Tail { error: disconnect_error.clone(), ..Tail::default() },
         };
         let surplus = surplus(&tail.entries, bytes);
         tail.entries.drain(..surplus);
         tail.has_older |= surplus > 0;
         remaining -= tail.entries.iter().map(LogEntry::size).sum::<usize>();
-        lost = tail.error.clone().filter(Note::is_disconnect);
+        disconnect_error = tail.error.clone().filter(Note::is_disconnect);
         tails.push((&link.host, source.name.as_str(), tail));
     }
     tails

@@ -1,6 +1,7 @@
-//! The support bundle: one archive with the cluster's status, history, configuration, versions and logs, without its secrets.
+//! The support bundle: one archive with the cluster's status, history, configuration, versions and logs, without its
+//! secrets.
 //!
-//! Whatever cannot be collected is listed in the manifest and never fails the bundle, which is needed most when the
+//! An item that cannot be collected is listed in the manifest and never fails the bundle, which is needed most when the
 //! cluster is down. All secrets are gathered first, because [`Archive`] redacts each file as it is added.
 
 mod archive;
@@ -25,7 +26,7 @@ use crate::settings::QUICK_LIMITS;
 use crate::status::PROBE_TIMEOUT;
 use crate::{config, history, logs};
 
-/// For the logs of all hosts together, before compression.
+/// The limit for the logs of all hosts together, before compression.
 const LOG_BYTES: usize = 128 << 20;
 const HISTORY_EVENTS: usize = 10_000;
 
@@ -42,7 +43,7 @@ pub struct BundleOptions {
     pub output: Option<PathBuf>,
     pub since_ms: i64,
     pub until_ms: Option<i64>,
-    /// The most log entries of each component on each host.
+    /// The maximum number of log entries per component and host.
     pub lines: usize,
 }
 
@@ -87,7 +88,7 @@ pub async fn create(
     let health = runner::observe::health::status(cluster, &mut fleet, PROBE_TIMEOUT).await;
     let health = health.with_platform(runner::actions::platform::checks(cluster, &mut fleet).await);
     archive.add_json("status.json", &health.with_placement(runner::observe::placement::read(cluster, &fleet).await));
-    // Regardless of the start of the period: the cause of a failure is often older than its logs.
+    // Ignore the start of the period: the cause of a failure is often older than its logs.
     let filter = history::Filter { until_ms: options.until_ms, limit: Some(HISTORY_EVENTS), ..Default::default() };
     let events = history::read(session, file, &filter).await.map(|report| report.content.events);
     // A rotation after the end of the period has also replaced a value that the logs may contain.
@@ -119,7 +120,8 @@ pub async fn create(
     Ok(Bundle { path, bytes, manifest })
 }
 
-/// The time of the last `secret rotate` among these events since `since_ms`. Even a failed one may have replaced a value.
+/// The time of the last `secret rotate` among these events since `since_ms`. Even a failed one may have replaced a
+/// value.
 fn last_rotation<'e>(events: impl Iterator<Item = (i64, &'e Note)>, since_ms: i64) -> Option<i64> {
     // Global options may precede either word.
     let rotates =
@@ -133,7 +135,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_rotation_counts_from_the_start_of_the_logs() {
+    fn only_secret_rotations_since_the_log_start_time_are_detected() {
         for (command, at_ms, expected) in [
             ("quorate secret rotate platform", 10, Some(10)),
             ("quorate --lang en secret rotate platform --yes", 11, Some(11)),

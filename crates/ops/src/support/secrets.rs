@@ -52,22 +52,22 @@ fn cluster_file(collector: &mut Collector, text: &str) {
         }
     }
     for service in model::parse(text).iter().flat_map(|cluster| &cluster.services) {
-        if let Some(Health::Command(words)) = &service.health {
-            command(collector, &words.join(" "));
+        if let Some(Health::Command(args)) = &service.health {
+            command(collector, &args.join(" "));
         }
         let Some(run) = &service.run else { continue };
         for (name, value) in &run.env {
             literals(value).for_each(|text| collector.variable(name, text));
         }
-        if let Program::Command(words) | Program::Image { args: words, .. } = &run.program {
-            command(collector, &words.iter().flat_map(literals).collect::<Vec<_>>().join(" "));
+        if let Program::Command(args) | Program::Image { args, .. } = &run.program {
+            command(collector, &args.iter().flat_map(literals).collect::<Vec<_>>().join(" "));
         }
     }
 }
 
 fn command(collector: &mut Collector, line: &str) {
     collector.redactor.learn(line);
-    // The mask also knows the short options of database clients. It hides the whole rest of the line.
+    // `mask_secrets` also recognizes the short options of database clients. It masks the rest of the line.
     let masked = model::mask_secrets(line);
     let start = line.bytes().zip(masked.bytes()).position(|(plain, masked)| plain != masked);
     if let Some(word) = start.and_then(|start| line.get(start..)?.split_whitespace().next()) {
@@ -103,7 +103,7 @@ mod tests {
 "#;
 
     #[test]
-    fn no_value_of_a_service_survives_in_its_file_or_its_log() {
+    fn service_secrets_are_redacted_in_the_cluster_file_and_in_logs() {
         let text = model::preset(model::Preset::ThreeNode).to_owned() + SERVICES;
         let mut collector = Collector::new(Redactor::default(), [&model::parse(&text).unwrap()]);
         cluster_file(&mut collector, &text);
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn the_secret_files_of_a_host_reveal_their_values() {
+    fn values_from_host_secret_files_and_commands_are_redacted() {
         let mut collector = Collector::new(Redactor::default(), []);
         collector.file("URL=\"mysql://shop:generated@db:3306/shop\"\nSEED=\"supplied\"\n");
         command(&mut collector, "mysqladmin ping -psesame");
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn the_query_of_a_health_check_survives_neither_in_the_file_nor_in_a_log() {
+    fn health_check_url_queries_are_redacted_in_the_file_and_in_logs() {
         let service = "  services:
     - name: web
       role: control

@@ -19,7 +19,8 @@ use crate::session::Session;
 use crate::settings::QUICK_LIMITS;
 
 const RETRY: Duration = Duration::from_secs(2);
-/// After consecutive refusals. Tools such as fail2ban ban an address at five failed logins in ten minutes.
+/// The retry delays after consecutive refusals. Tools such as fail2ban ban an address at five failed logins in ten
+/// minutes.
 const REFUSED_RETRY_S: [u64; 3] = [10, 60, 300];
 
 #[derive(Default)]
@@ -102,7 +103,7 @@ impl Connections {
             let absent = |host: &HostName| (host.clone(), Note::new("watch-keys-unconfirmed").with("hosts", host));
             self.fleet.absent.extend(self.unconfirmed.iter().map(absent));
         }
-        // Separately, because one unknown key discards the other connections of its batch.
+        // Connect in separate batches, because one unknown key discards the other connections of its batch.
         for batch in [pinned, unpinned].into_iter().filter(|batch| !batch.is_empty()) {
             for target in &batch {
                 let (address, due) = (target.address, Instant::now());
@@ -173,7 +174,7 @@ impl Connections {
         self.fleet.absent.retain(|host, _| self.attempts.contains_key(host));
     }
 
-    /// What the operator must resolve before the cluster can be observed, as `status` would demand.
+    /// The error that the operator must resolve before the cluster can be observed, as in `status`.
     pub fn obstacle(&self, has_state: bool) -> Option<Failure> {
         let unknown = self.attempts.iter().filter(|(_, attempt)| attempt.has_unknown_key).map(|(host, _)| host);
         let hosts: Vec<_> = unknown.chain(self.unconfirmed.iter().filter(|_| !has_state)).cloned().collect();

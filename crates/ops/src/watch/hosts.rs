@@ -19,7 +19,7 @@ use crate::session::Session;
 
 const METRICS_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The hosts that were reachable at one moment. It keeps their connections open.
+/// The hosts that were reachable at one point in time. This value keeps their connections open.
 #[derive(Clone)]
 pub struct Hosts {
     pub(super) session: Session,
@@ -28,7 +28,7 @@ pub struct Hosts {
 }
 
 impl Hosts {
-    /// As it was applied last.
+    /// The last applied cluster.
     pub fn cluster(&self) -> &Cluster {
         &self.applied.cluster
     }

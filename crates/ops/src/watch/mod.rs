@@ -27,12 +27,12 @@ use crate::session::Session;
 use crate::status::PROBE_TIMEOUT;
 
 const PLATFORM_INTERVAL: Duration = Duration::from_secs(30);
-/// So that the end of a platform's outage is seen soon.
+/// A shorter interval, so that the platform's recovery is detected soon.
 const FAILING_PLATFORM_INTERVAL: Duration = Duration::from_secs(10);
 /// The first status waits this long for the platform's checks, and later ones do not wait.
 const FIRST_PLATFORM_WAIT: Duration = Duration::from_secs(2);
 const CLOCK_TIMEOUT: Duration = Duration::from_secs(1);
-/// A smaller difference between the clocks cannot be told from the delay of the reply.
+/// A smaller difference between the clocks is indistinguishable from network latency.
 const CLOCK_PRECISION_MS: u64 = 1500;
 
 /// Why a cluster cannot be observed.
@@ -47,7 +47,7 @@ pub enum WatchError {
 pub struct Status {
     pub hosts: Hosts,
     pub health: Health,
-    /// Of the reachable hosts.
+    /// The probe reports of the reachable hosts.
     pub reports: BTreeMap<HostName, Vec<ProbeReport>>,
     /// Cluster time.
     pub at_ms: i64,
@@ -59,7 +59,7 @@ pub struct Watcher {
     session: Session,
     file: ClusterFile,
     known_hosts: Option<Vec<u8>>,
-    /// As the hosts have stored it.
+    /// The revision that the hosts store.
     applied: Option<Applied>,
     connections: Connections,
     platform: Platform,
@@ -112,14 +112,15 @@ impl Watcher {
         Ok(self.current_hosts())
     }
 
-    /// The result of `quorate status`. The checks of the platform and of the database's endpoints are repeated less often.
+    /// The result of `quorate status`. The checks of the platform and of the database's endpoints are repeated less
+    /// often.
     pub async fn status(&mut self) -> Result<Status, WatchError> {
-        let kept = self.refresh().await?;
+        let records = self.refresh().await?;
         let before = self.current_hosts();
         let probing = status_with_reports(
             &before.applied.cluster,
             &mut self.connections.fleet,
-            kept,
+            records,
             &mut self.round,
             PROBE_TIMEOUT,
         );
@@ -141,34 +142,34 @@ impl Watcher {
 
     /// Connects to the hosts of the applied revision, and returns their stored state.
     async fn refresh(&mut self) -> Result<StoredRecords, WatchError> {
-        let (mut kept, is_settled) = self.read_state().await?;
+        let (mut records, is_settled) = self.read_state().await?;
         if !is_settled {
-            kept = self.read_state().await?.0;
+            records = self.read_state().await?.0;
         }
-        if let Some(failure) = self.connections.obstacle(kept.state.is_some()) {
+        if let Some(failure) = self.connections.obstacle(records.state.is_some()) {
             return Err(WatchError::NotConnected(failure));
         }
-        if kept.state.is_none() && self.connections.fleet.absent.is_empty() {
+        if records.state.is_none() && self.connections.fleet.absent.is_empty() {
             self.applied = None;
             return Err(WatchError::NotDeployed);
         }
-        Ok(kept)
+        Ok(records)
     }
 
-    /// Also returns `false` if there are hosts to connect to at once: those of a new revision, or those whose
-    /// connection has broken, which does not prove that they are down.
+    /// Returns the stored state, and `false` if some hosts need an immediate connection: those of a new revision, or
+    /// those whose connection broke, which does not prove that they are down.
     async fn read_state(&mut self) -> Result<(StoredRecords, bool), WatchError> {
         let file = self.applied.as_ref().map_or(&self.file, |applied| &applied.file);
         self.connections.maintain(&self.session, file, self.applied.is_some()).await?;
-        let kept = stored_records(&mut self.connections.fleet, PROBE_TIMEOUT).await;
+        let records = stored_records(&mut self.connections.fleet, PROBE_TIMEOUT).await;
         let is_known = |state: &&ClusterState| self.applied.as_ref().is_some_and(|applied| applied.text == state.file);
-        let revision = kept.state.as_ref().filter(|state| !is_known(state)).map(|state| self.revision(state));
+        let revision = records.state.as_ref().filter(|state| !is_known(state)).map(|state| self.revision(state));
         let is_settled = revision.is_none() && !self.connections.has_broken();
         if let Some(revision) = revision {
             self.connections.revise(&revision.file.cluster);
             (self.applied, self.platform, self.round) = (Some(revision), Platform::default(), None);
         }
-        Ok((kept, is_settled))
+        Ok((records, is_settled))
     }
 
     fn revision(&self, state: &ClusterState) -> Applied {

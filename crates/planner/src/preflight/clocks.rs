@@ -23,26 +23,26 @@ const MAX_SOURCE_SKEW_MS: i64 = 900_000;
 pub(super) fn check(check: &mut Check<'_>, ahead: &BTreeMap<HostName, i64>) {
     let cluster = check.cluster;
     let clocks = check.hosts().filter_map(|(h, _)| ahead.get(&h.name).map(|ms| (h, *ms)));
-    let (set, trusted): (Vec<_>, Vec<_>) = clocks.partition(|(host, _)| is_time_client(cluster, host));
+    let (time_clients, trusted): (Vec<_>, Vec<_>) = clocks.partition(|(host, _)| is_time_client(cluster, host));
     let mut sorted: Vec<i64> = trusted.iter().map(|(_, ms)| *ms).collect();
     sorted.sort_unstable();
     // Compare with the median, so that one wrong clock is reported instead of all the others.
-    let Some(&middle) = sorted.get(sorted.len() / 2) else { return };
-    let apart = sorted.last().map_or(0, |last| last - sorted[0]);
-    let off = |clocks: &[(&Host, i64)]| {
-        let off =
-            clocks.iter().map(|(host, ms)| (host, ms - middle)).filter(|(_, off)| off.abs() > SKEW_WARNING_MS / 2);
-        off.map(|(host, off)| format!("{} {off:+} ms", host.name)).collect::<Vec<_>>().join(", ")
+    let Some(&median) = sorted.get(sorted.len() / 2) else { return };
+    let spread = sorted.last().map_or(0, |last| last - sorted[0]);
+    let outliers = |clocks: &[(&Host, i64)]| {
+        let skews =
+            clocks.iter().map(|(host, ms)| (host, ms - median)).filter(|(_, skew)| skew.abs() > SKEW_WARNING_MS / 2);
+        skews.map(|(host, skew)| format!("{} {skew:+} ms", host.name)).collect::<Vec<_>>().join(", ")
     };
-    let found = |code: &str| Note::new(code).with("apart", apart).with("clocks", off(&trusted));
-    if cluster.time.is_none() && apart > SKEW_WARNING_MS {
+    let found = |code: &str| Note::new(code).with("apart", spread).with("clocks", outliers(&trusted));
+    if cluster.time.is_none() && spread > SKEW_WARNING_MS {
         check.add_for_cluster(
-            if apart > SKEW_ERROR_MS { Severity::Error } else { Severity::Warning },
+            if spread > SKEW_ERROR_MS { Severity::Error } else { Severity::Warning },
             found("preflight-clocks-apart"),
         );
-    } else if apart > MAX_SOURCE_SKEW_MS {
+    } else if spread > MAX_SOURCE_SKEW_MS {
         check.add_for_cluster(Severity::Error, found("preflight-sources-apart"));
-    } else if let clocks = off(&[&trusted[..], &set].concat())
+    } else if let clocks = outliers(&[&trusted[..], &time_clients].concat())
         && cluster.time.is_some()
         && !clocks.is_empty()
     {
@@ -70,14 +70,15 @@ fn offset_error(host: &HostName, ahead: i64) -> Option<Finding> {
 /// Errors for the hosts whose clocks would reject the certificates that this plan issues.
 pub fn certificate_clock_errors(cluster: &Cluster, plan: &Plan, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
     let sets_clock = |step: &&Step| step.component == components::TIME && step.stage == Stage::Run;
-    let set: BTreeSet<_> = plan.steps.iter().filter(sets_clock).map(|step| &step.host).collect();
-    let signed: BTreeSet<_> =
+    let synchronized: BTreeSet<_> = plan.steps.iter().filter(sets_clock).map(|step| &step.host).collect();
+    let with_certificates: BTreeSet<_> =
         plan.steps.iter().filter(|step| step.issues_certificate()).map(|step| &step.host).collect();
-    let of = |host: &Host| {
-        let keeps_offset = signed.contains(&host.name) && !(set.contains(&host.name) && is_time_client(cluster, host));
+    let host_error = |host: &Host| {
+        let keeps_offset = with_certificates.contains(&host.name)
+            && !(synchronized.contains(&host.name) && is_time_client(cluster, host));
         offset_error(&host.name, *ahead.get(&host.name).filter(|_| keeps_offset)?)
     };
-    cluster.hosts.iter().filter_map(of).collect()
+    cluster.hosts.iter().filter_map(host_error).collect()
 }
 
 /// The clock errors if most hosts have one, which means that the operator's clock is wrong. CA renewal would use that

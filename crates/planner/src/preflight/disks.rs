@@ -23,11 +23,11 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<Query<Option<Disk>>
 
 pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts() {
-        let mut named = BTreeSet::new();
+        let mut reported = BTreeSet::new();
         for query in queries(check.cluster, host) {
             let Some(Some(disk)) = facts.get(&query) else { continue };
             // Several engines on one disk are one finding.
-            if disk.is_nearly_full() && named.insert(&disk.mount) {
+            if disk.is_nearly_full() && reported.insert(&disk.mount) {
                 let note = Note::new("preflight-disk-filling").with("mount", disk.mount.display());
                 let logs = disk.logs >> 20;
                 let note = note.with("logs", if logs == 0 { "none".to_owned() } else { logs.to_string() });

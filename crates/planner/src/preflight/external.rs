@@ -66,10 +66,10 @@ fn check_server(check: &mut Check<'_>, host: &Host, seen: &ExternalFacts) {
         server_note(cluster, code).with("took", format!("{}.{}", tenths / 10, tenths % 10)).with("limit", limit / 1000)
     };
     match seen.round_trip_us {
-        far if far > ROUND_TRIP_US.1 => {
+        us if us > ROUND_TRIP_US.1 => {
             check.add_for_host(Severity::Error, host, note("preflight-external-far", ROUND_TRIP_US.1));
         }
-        far if far > ROUND_TRIP_US.0 => {
+        us if us > ROUND_TRIP_US.0 => {
             check.add_for_host(Severity::Warning, host, note("preflight-external-distant", ROUND_TRIP_US.0));
         }
         _ => {}
@@ -84,8 +84,8 @@ fn check_server(check: &mut Check<'_>, host: &Host, seen: &ExternalFacts) {
         check.add_once(Severity::Error, server_note(cluster, "preflight-external-read-only"));
     }
     check_version(check, seen);
-    for wanted in cluster.database.iter().flat_map(|d| &d.schemas) {
-        check_schema(check, seen, wanted);
+    for desired in cluster.database.iter().flat_map(|d| &d.schemas) {
+        check_schema(check, seen, desired);
     }
 }
 
@@ -101,42 +101,42 @@ fn check_version(check: &mut Check<'_>, seen: &ExternalFacts) {
     let support = Server::of(&seen.version, &seen.comment).map(|server| verdict(platform, server));
     match support {
         Some(Support::Allowed) => {}
-        Some(Support::Refused(named)) => {
-            check.add_once(Severity::Error, note("preflight-external-version").with("named", named));
+        Some(Support::Refused(supported)) => {
+            check.add_once(Severity::Error, note("preflight-external-version").with("named", supported));
         }
-        Some(Support::Unnamed(named)) => {
-            check.add_once(Severity::Warning, note("preflight-external-unnamed").with("named", named));
+        Some(Support::Unnamed(supported)) => {
+            check.add_once(Severity::Warning, note("preflight-external-unnamed").with("named", supported));
         }
         Some(Support::Depends) => check.add_once(Severity::Warning, note("preflight-external-depends")),
         None => check.add_once(Severity::Warning, note("preflight-external-unknown")),
     }
 }
 
-fn check_schema(check: &mut Check<'_>, seen: &ExternalFacts, wanted: &Schema) {
+fn check_schema(check: &mut Check<'_>, seen: &ExternalFacts, desired: &Schema) {
     let cluster = check.cluster;
     let note = |code: &str| {
-        let note = server_note(cluster, code).with("schema", &wanted.name).with("charset", wanted.charset.word());
-        note.with("collate", wanted.collation.as_ref().map(|c| format!(" COLLATE {c}")).unwrap_or_default())
+        let note = server_note(cluster, code).with("schema", &desired.name).with("charset", desired.charset.word());
+        note.with("collate", desired.collation.as_ref().map(|c| format!(" COLLATE {c}")).unwrap_or_default())
     };
-    match seen.schemas.get(&wanted.name) {
-        None if !has_privilege(seen, &wanted.name, "CREATE") => {
+    match seen.schemas.get(&desired.name) {
+        None if !has_privilege(seen, &desired.name, "CREATE") => {
             check.add_once(Severity::Error, note("preflight-external-schema-missing"));
             return;
         }
         None => check.add_once(Severity::Info, note("preflight-external-schema-created")),
         Some(found) => {
-            if !charset_matches(found, wanted) {
+            if !charset_matches(found, desired) {
                 let note = note("preflight-external-charset");
                 let note = note.with("found", &found.charset).with("collation", &found.collation);
                 check.add_once(Severity::Error, note);
             }
-            if !["CREATE", "INSERT"].iter().all(|p| has_privilege(seen, &wanted.name, p)) {
+            if !["CREATE", "INSERT"].iter().all(|p| has_privilege(seen, &desired.name, p)) {
                 check.add_once(Severity::Error, note("preflight-external-schema-denied"));
                 return;
             }
         }
     }
-    check_migration_privileges(check, seen, &wanted.name);
+    check_migration_privileges(check, seen, &desired.name);
 }
 
 fn check_migration_privileges(check: &mut Check<'_>, seen: &ExternalFacts, schema: &str) {
@@ -159,12 +159,12 @@ fn check_migration_privileges(check: &mut Check<'_>, seen: &ExternalFacts, schem
     check.add_once(severity, note.with("privileges", missing.join(", ")));
 }
 
-/// Whether a schema has the character set that the file wants, and the collation where it wants one.
-fn charset_matches(found: &SchemaFacts, wanted: &Schema) -> bool {
+/// Whether a schema has the character set that the file specifies, and its collation if it specifies one.
+fn charset_matches(found: &SchemaFacts, desired: &Schema) -> bool {
     // `utf8` and `utf8mb3` are two names for the same character set.
-    let one_name = |text: &str| text.strip_prefix("utf8mb3").map_or_else(|| text.to_owned(), |r| format!("utf8{r}"));
-    one_name(&found.charset) == wanted.charset.word()
-        && wanted.collation.as_ref().is_none_or(|c| one_name(c) == one_name(&found.collation))
+    let normalize = |text: &str| text.strip_prefix("utf8mb3").map_or_else(|| text.to_owned(), |r| format!("utf8{r}"));
+    normalize(&found.charset) == desired.charset.word()
+        && desired.collation.as_ref().is_none_or(|c| normalize(c) == normalize(&found.collation))
 }
 
 /// Whether the account has this privilege on the whole schema. Roles are not inspected, and are assumed to grant it.

@@ -15,7 +15,7 @@ fn renamed<'a>(cluster: &'a Cluster, leaving: &'a [Host]) -> impl Iterator<Item 
     leaving.iter().filter_map(|old| Some((cluster.hosts.iter().find(|new| new.address == old.address)?, &old.name)))
 }
 
-/// Changes the facts to what the hosts will report once `leaving` have been removed. Data directories stay.
+/// Updates the facts to the hosts' expected state after `leaving` have been removed. Data directories are kept.
 pub fn project_removal(cluster: &Cluster, facts: &mut BTreeMap<HostName, Facts>, leaving: &[Host]) {
     for (name, facts) in facts {
         facts.maintenance.hosts.retain(|entry| leaving.iter().all(|host| host.name.as_str() != entry.host));
@@ -44,7 +44,7 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
         for component in
             crate::leave::stateful_components(cluster, host).filter(|c| c.descriptor().refusals_are_per_host)
         {
-            // The component's own advice is for stale data, and these are still in use.
+            // The component's own advice is for stale data, but this data is still in use.
             if matches!(component.membership().plan(view).starts.get(&host.name), Some(Start::Refused(_))) {
                 let note = Note::new("replace-same-machine").with("former", former).with("component", component.id());
                 check.add_for_host(Severity::Error, host, note);
@@ -54,7 +54,7 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
     check.findings
 }
 
-/// Why this file will be refused after a snapshot restore. Components that build on a restorable group are left out,
+/// Why this file will be refused after a snapshot restore. Components that build on a restorable group are skipped,
 /// because their refusals may depend on the data that the restore replaces.
 pub fn after_restore(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
     let except = components::all().iter().map(|component| component.id()).filter(|id| builds_on_snapshot(id));

@@ -9,7 +9,8 @@ use wire::{Facts, Note};
 
 use super::upgrade::major_minor;
 
-/// The cluster's images after a run: `given` replace the `stored` ones of their architecture. `None` if there are neither.
+/// The cluster's images after a run: `given` replace the `stored` ones of their architecture. `None` if there are
+/// neither.
 ///
 /// Fails if a host has no image, or if the images cannot run together.
 pub fn select_images(
@@ -98,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn signed_images_have_the_same_signer() {
+    fn images_with_different_signers_are_rejected() {
         let signed_by = |signer: Option<&str>| {
             let x86 = Image { signer: signer.map(str::to_owned), ..image(X86_64, "3.4.23") };
             select(&[X86_64, X86_64, Aarch64], &[&x86], &[&image(Aarch64, "3.4.23")])

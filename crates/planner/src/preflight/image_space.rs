@@ -19,20 +19,20 @@ pub struct ImageSpace<'a> {
 }
 
 impl ImageSpace<'_> {
-    /// What every host must answer for [`Self::findings`].
+    /// The fact queries that [`Self::findings`] needs from every host.
     pub fn queries(self) -> impl Iterator<Item = FactQuery> {
         disks().map(Into::into).chain([self.image_exists().into()])
     }
 
     pub fn findings(self, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
-        let lacking = facts
+        let without_image = facts
             .iter()
             .filter(|(_, f)| f.architecture == self.architecture && f.get(&self.image_exists()) != Some(&true));
         let finding = |(host, facts): (&HostName, &Facts)| {
             let free = disks().find_map(|query| facts.get(&query)?.as_ref()).map(|disk| disk.free);
             Some(Finding { severity: Severity::Error, host: Some(host.clone()), note: space_error(self.bytes, free?)? })
         };
-        lacking.filter_map(finding).collect()
+        without_image.filter_map(finding).collect()
     }
 
     fn image_exists(self) -> Query<bool> {
@@ -53,15 +53,15 @@ mod tests {
 
     #[test]
     fn free_space_is_checked_on_the_disk_of_the_image() {
-        let room = ImageSpace { digest: "0123", bytes: 60 << 20, architecture: Architecture::X86_64 };
+        let space = ImageSpace { digest: "0123", bytes: 60 << 20, architecture: Architecture::X86_64 };
         let disk = |path: &str, mib: u64| {
             (FactQuery::Disk(path.into()).key(), Fact::Disk(Some(Disk { free: mib << 20, ..Disk::default() })))
         };
-        let found = |opt: u64, held: bool| {
-            let held = (FactQuery::from(room.image_exists()).key(), Fact::Exists(held));
-            let answers = [disk("/", 9000), disk("/opt", opt), held].into();
+        let found = |opt_free_mib: u64, has_image: bool| {
+            let has_image = (FactQuery::from(space.image_exists()).key(), Fact::Exists(has_image));
+            let answers = [disk("/", 9000), disk("/opt", opt_free_mib), has_image].into();
             let facts = [(HostName::from("a"), Facts { answers, ..Facts::default() })].into();
-            room.findings(&facts).iter().map(|f| f.note.to_string()).collect::<String>()
+            space.findings(&facts).iter().map(|f| f.note.to_string()).collect::<String>()
         };
         assert_eq!(found(100, false), "engines-no-room directory=/opt/quorate/engines free=100 needed=360");
         assert_eq!([found(100, true), found(400, false)], ["", ""]);

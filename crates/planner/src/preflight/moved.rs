@@ -30,12 +30,12 @@ pub fn relocation_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries
 }
 
-/// Why the hosts are not ready for these moves. The operator has agreed to continue `without` some hosts.
+/// Preflight errors for these moves. `skipped` lists the hosts that the operator agreed to skip.
 pub fn relocation_refusals(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
     moves: &[HostMove],
-    without: &[HostName],
+    skipped: &[HostName],
 ) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     ports::check(&mut check);
@@ -43,7 +43,7 @@ pub fn relocation_refusals(
     vips::addresses(&mut check);
     for host in &cluster.hosts {
         let change = moves.iter().find(|change| change.name == host.name.as_str());
-        let may_skip = change.is_none_or(|change| without.contains(&host.name) && !change.is_renamed());
+        let may_skip = change.is_none_or(|change| skipped.contains(&host.name) && !change.is_renamed());
         let note = match facts.get(&host.name) {
             None if change.is_some_and(HostMove::is_renamed) => Some(Note::new("relocation-renamed-unreachable")),
             None => (!may_skip).then(|| Note::new("relocation-unreachable")),
@@ -67,7 +67,7 @@ fn move_refusal(cluster: &Cluster, host: &Host, facts: &Facts, change: Option<&H
     if addresses().all(|(address, _)| *address != host.address) {
         return Some(Note::new("relocation-no-address"));
     }
-    // The kernel could choose it as the source of connections to peers, which accept only the new address.
+    // The kernel could use the former address for connections to peers, which accept only the new one.
     let former = change.filter(|change| change.is_readdressed())?.former_address;
     let (_, prefix) = addresses().find(|(address, _)| *address == former)?;
     let has_peers = cluster.hosts.iter().any(|peer| same_subnet(former, peer.address, *prefix));
@@ -97,10 +97,10 @@ pub(super) fn needs_relocation(check: &Check<'_>, state: &ClusterState, applied:
     let mut moved = moves(applied?, check.cluster);
     moved.retain(is_deployed);
     // A file that also drops a host cannot be a move, and the refusal of that removal matters more.
-    let is_dropped = |was: &Host| {
-        let name = was.name.to_string();
+    let is_dropped = |old_host: &Host| {
+        let name = old_host.name.to_string();
         let has_moved = moved.iter().any(|host| host.former_name == name);
-        check.cluster.host(&was.name).is_none() && !has_moved && !state.left.contains(&name)
+        check.cluster.host(&old_host.name).is_none() && !has_moved && !state.left.contains(&name)
     };
     if moved.is_empty() || applied?.hosts.iter().any(is_dropped) {
         return None;
@@ -108,7 +108,7 @@ pub(super) fn needs_relocation(check: &Check<'_>, state: &ClusterState, applied:
     Some(component_refusal(applied?, check.cluster, &moved).unwrap_or_else(|| advice(&moved)))
 }
 
-/// Names the command for these moves. Either command carries out all moves of an edited file.
+/// Suggests the command for these moves. Either command performs all moves in an edited file.
 fn advice(moved: &[HostMove]) -> Note {
     if let Some(first) = moved.first().filter(|_| moved.iter().all(HostMove::is_renamed)) {
         return Note::new("relocation-rename-needed").with("former", &first.former_name).with("host", &first.name);

@@ -17,9 +17,9 @@ pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts() {
         let mut ports = needed_ports(check.cluster, host);
         if let Some(before) = &before
-            && let Some(was) = before.host(&host.name)
+            && let Some(old_host) = before.host(&host.name)
         {
-            for (port, processes) in needed_ports(before, was) {
+            for (port, processes) in needed_ports(before, old_host) {
                 ports.entry(port).or_default().extend(processes);
             }
         }
@@ -30,8 +30,10 @@ pub(super) fn check(check: &mut Check<'_>) {
 
 /// The ports that an existing host needs now, and did not need in `before`.
 pub(super) fn new_ports(cluster: &Cluster, host: &Host, before: &Cluster) -> BTreeMap<u16, BTreeSet<&'static str>> {
-    let Some(had) = before.host(&host.name).map(|was| needed_ports(before, was)) else { return BTreeMap::new() };
-    needed_ports(cluster, host).into_iter().filter(|(port, _)| !had.contains_key(port)).collect()
+    let Some(old_ports) = before.host(&host.name).map(|old_host| needed_ports(before, old_host)) else {
+        return BTreeMap::new();
+    };
+    needed_ports(cluster, host).into_iter().filter(|(port, _)| !old_ports.contains_key(port)).collect()
 }
 
 /// Reports other processes that listen on the newly needed ports.
@@ -64,13 +66,13 @@ fn check_listeners(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BT
         let Some(expected) = ports.get(&listening.port) else { continue };
         let process = listening.process.as_str();
         // The process names of a service are unknown, so match its unit.
-        let named = || {
+        let is_own_service = || {
             components::service_runs(check.cluster, host, &listening.unit)
                 || wire::service::of_unit(&listening.unit).is_some_and(|name| {
                     facts.owned.contains(&format!("unit:{}", wire::singleton::lease_controller_unit(name)))
                 })
         };
-        if expected.is_empty() && (facts.owned.contains(&format!("unit:{}", listening.unit)) || named()) {
+        if expected.is_empty() && (facts.owned.contains(&format!("unit:{}", listening.unit)) || is_own_service()) {
             continue;
         }
         if expected.contains(process) {
@@ -96,7 +98,7 @@ fn check_listeners(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BT
     }
 }
 
-/// Whether a listener blocks a component's port. It does not if no component binds its address.
+/// Whether a listener uses an address that components bind.
 fn in_the_way(cluster: &Cluster, host: &Host, listening: &Listening) -> bool {
     let address = listening.address;
     let bound = |address: IpAddr| host.own_addresses().any(|own| own == address) || cluster.is_vip(address);
@@ -111,10 +113,10 @@ pub(super) fn query(cluster: &Cluster, host: &Host) -> Query<Option<BlockedTraff
 }
 
 fn check_firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
-    let Some(Some(refusal)) = facts.get(&query(check.cluster, host)) else { return };
-    let note = |code: &str| Note::new(code).with("by", &refusal.by).with("what", refusal.describe_ports());
-    if check.cluster.firewall == model::Firewall::Managed && refusal.manageable {
-        let finding = match refusal.plugin_traffic() {
+    let Some(Some(blocked)) = facts.get(&query(check.cluster, host)) else { return };
+    let note = |code: &str| Note::new(code).with("by", &blocked.by).with("what", blocked.describe_ports());
+    if check.cluster.firewall == model::Firewall::Managed && blocked.manageable {
+        let finding = match blocked.plugin_traffic() {
             Some(traffic) => note("preflight-firewall-plugin-managed").with("traffic", traffic),
             None => note("preflight-firewall-managed"),
         };
@@ -123,15 +125,15 @@ fn check_firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     }
     // Blocked traffic between hosts prevents groups from forming. If only clients are blocked, they still form.
     let is_managed = check.cluster.firewall == model::Firewall::Managed;
-    let step_would_fail = is_managed && refusal.refused.iter().any(|opening| !opening.optional);
+    let step_would_fail = is_managed && blocked.refused.iter().any(|opening| !opening.optional);
     let severity =
-        if refusal.blocks_cluster_traffic() || step_would_fail { Severity::Error } else { Severity::Warning };
-    let finding = match refusal.plugin_traffic() {
+        if blocked.blocks_cluster_traffic() || step_would_fail { Severity::Error } else { Severity::Warning };
+    let finding = match blocked.plugin_traffic() {
         _ if is_managed => note("preflight-firewall-unmanaged"),
         Some(traffic) => note("preflight-firewall-plugin").with("traffic", traffic),
         None => note("preflight-firewall"),
     };
-    check.add_for_host(severity, host, finding.with("lines", refusal.lines.join("\n")));
+    check.add_for_host(severity, host, finding.with("lines", blocked.lines.join("\n")));
 }
 
 fn list(ports: impl IntoIterator<Item = impl ToString>) -> String {

@@ -36,22 +36,22 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
         return check.add_for_cluster(Severity::Error, note);
     }
     let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with };
-    let exchanged = engine_switches(check, view, applied.as_ref());
+    let switched = engine_switches(check, view, applied.as_ref());
     let mut omitted_hosts = hosts_that_left(check, applied.as_ref());
-    // The omitted hosts were not queried, so their groups seem unable to take new members.
+    // The omitted hosts were not queried, so their groups seem unable to accept new members.
     let partly_queried = applied.as_ref().filter(|_| !omitted_hosts.is_empty() && recover_with.is_none());
     let is_new = |applied: &Cluster, host: &HostName| applied.host(host).is_none_or(|host| host.replaces.is_some());
     check_agreement(check, view, selection);
     for component in components::all() {
         let membership = component.membership().plan(view);
         // A host that only lost a role is reported by `check_unwanted_data`.
-        let left = |name: &String| check.cluster.host(&HostName::from(name.as_str())).is_none();
-        omitted_hosts.extend(membership.unknown_members.into_iter().filter(left));
+        let is_omitted = |name: &String| check.cluster.host(&HostName::from(name.as_str())).is_none();
+        omitted_hosts.extend(membership.unknown_members.into_iter().filter(is_omitted));
         for (host, start) in membership.starts {
             let Start::Refused(note) = start else { continue };
             // The finding about the engine switch already explains the conflicting data.
-            let explained = exchanged.contains(component.id())
-                || (is_foreign(&note) && !exchanged.is_empty())
+            let explained = switched.contains(component.id())
+                || (is_foreign(&note) && !switched.is_empty())
                 || (component.data_unit().is_some()
                     && !is_foreign(&note)
                     && partly_queried.is_some_and(|applied| is_new(applied, &host)));
@@ -63,14 +63,14 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     // Recovering from one host declares the others permanently lost, so new machines may have any names.
     if !omitted_hosts.is_empty() && recover_with.is_none() {
         let successors = applied.iter().flat_map(leave::unfinished_replacements);
-        let begun: Vec<_> =
+        let unfinished: Vec<_> =
             successors.filter(|note| note.args.get("successor").is_some_and(|new| omitted_hosts.remove(new))).collect();
         let hosts: Vec<_> = omitted_hosts.into_iter().collect();
         let others = (!hosts.is_empty()).then(|| Note::new(leave::NOT_IN_FILE).with("hosts", hosts.join(", ")));
-        begun.into_iter().chain(others).for_each(|note| check.add_for_cluster(Severity::Error, note));
+        unfinished.into_iter().chain(others).for_each(|note| check.add_for_cluster(Severity::Error, note));
     }
     check_new_hosts(check, applied.as_ref());
-    check_unwanted_data(check, &exchanged, recover_with, applied.as_ref());
+    check_unwanted_data(check, &switched, recover_with, applied.as_ref());
     check_obstacles(check, selection);
     check_settings(check, selection);
 }
@@ -79,15 +79,15 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
 pub(super) fn check_without_groups(check: &mut Check<'_>, selection: &Selection) {
     let applied = applied(check.facts.values());
     let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with: None };
-    let exchanged = engine_switches(check, view, applied.as_ref());
+    let switched = engine_switches(check, view, applied.as_ref());
     check_new_hosts(check, applied.as_ref());
-    check_unwanted_data(check, &exchanged, None, applied.as_ref());
+    check_unwanted_data(check, &switched, None, applied.as_ref());
     check_settings(check, selection);
     check_agreement(check, view, selection);
     check.findings.extend(host_refusals(view, &Vec::from_iter(view.facts.keys().cloned()), selection));
 }
 
-/// Hosts that cannot take a value that must be the same across the cluster.
+/// Reports hosts that cannot use a setting that must be the same across the cluster.
 fn check_agreement(check: &mut Check<'_>, view: ClusterFacts<'_>, selection: &Selection) {
     for component in components::all() {
         for (host, note) in component.agreement(view).refusals {
@@ -115,12 +115,12 @@ fn check_obstacles(check: &mut Check<'_>, selection: &Selection) {
     }
 }
 
-/// Settings that a server does not know: it would not start again with them.
+/// Reports settings that a server rejects, because it would fail to restart with them.
 fn check_settings(check: &mut Check<'_>, selection: &Selection) {
     let cluster = check.cluster;
     for (host, facts) in check.hosts() {
-        let chosen = components::on(cluster, host).filter(|component| selection.covers(component.id(), &host.name));
-        for query in chosen.flat_map(|component| component.queries(cluster, host)) {
+        let selected = components::on(cluster, host).filter(|component| selection.covers(component.id(), &host.name));
+        for query in selected.flat_map(|component| component.queries(cluster, host)) {
             let Some(Fact::ServerSettings(Some(note))) = facts.answers.get(&query.key()) else { continue };
             // A server rejects a setting on all hosts alike, but directories and disk space differ between hosts.
             if note.code == code::SETTINGS_REFUSED {
@@ -163,8 +163,8 @@ fn refused_change(check: &Check<'_>, applied: Option<&Cluster>) -> Option<Note> 
 
 /// Reports a member that cannot start. Identical refusals are reported once, on the host that they concern.
 fn refuse_member(check: &mut Check<'_>, host: &HostName, note: Note) {
-    let about = note.args.get("hosts").filter(|_| is_foreign(&note));
-    let (host, note) = match about {
+    let data_host = note.args.get("hosts").filter(|_| is_foreign(&note));
+    let (host, note) = match data_host {
         Some(other) => {
             let schemas = note.args.get("schemas").cloned().unwrap_or_default();
             (HostName::from(other.as_str()), Note::new("preflight-foreign-data").with("schemas", schemas))
@@ -183,9 +183,9 @@ fn hosts_that_left(check: &Check<'_>, applied: Option<&Cluster>) -> BTreeSet<Str
     if check.facts.values().all(|f| f.came_up.is_empty()) {
         return BTreeSet::new();
     }
-    let taken_out = newest(check.facts.values()).map(|state| state.left.as_slice()).unwrap_or_default();
+    let removed = newest(check.facts.values()).map(|state| state.left.as_slice()).unwrap_or_default();
     let dropped = applied.into_iter().flat_map(|applied| leave::dropped(applied, check.cluster));
-    dropped.map(|host| host.name.to_string()).filter(|name| !taken_out.contains(name)).collect()
+    dropped.map(|host| host.name.to_string()).filter(|name| !removed.contains(name)).collect()
 }
 
 /// Reports new hosts of a running cluster that are unreachable. After a typo in an address, the other members would
@@ -204,34 +204,34 @@ fn check_new_hosts(check: &mut Check<'_>, applied: Option<&Cluster>) {
 fn engine_switches(check: &mut Check<'_>, view: ClusterFacts<'_>, applied: Option<&Cluster>) -> BTreeSet<&'static str> {
     let with_data = || components::all().iter().copied().filter(|c| c.data_unit().is_some());
     let refuses = |c: &dyn Component| c.membership().plan(view).starts.values().any(|s| matches!(s, Start::Refused(_)));
-    let mut exchanged = BTreeSet::new();
-    for was in with_data().filter(|c| applied.is_some_and(|a| !c.hosts(a).is_empty())) {
-        let takes_its_place = |c: &&dyn Component| c.data_unit() == was.data_unit() && c.id() != was.id();
-        let now = with_data().filter(takes_its_place).find(|c| !c.hosts(check.cluster).is_empty());
-        if let Some(now) = now.filter(|c| refuses(*c)) {
-            let note = Note::new("preflight-engine-exchanged").with("was", was.id()).with("now", now.id());
+    let mut switched = BTreeSet::new();
+    for old in with_data().filter(|c| applied.is_some_and(|a| !c.hosts(a).is_empty())) {
+        let is_replacement = |c: &&dyn Component| c.data_unit() == old.data_unit() && c.id() != old.id();
+        let new = with_data().filter(is_replacement).find(|c| !c.hosts(check.cluster).is_empty());
+        if let Some(new) = new.filter(|c| refuses(*c)) {
+            let note = Note::new("preflight-engine-exchanged").with("was", old.id()).with("now", new.id());
             check.add_for_cluster(Severity::Error, note);
-            exchanged.extend([was.id(), now.id()]);
+            switched.extend([old.id(), new.id()]);
         }
     }
-    exchanged
+    switched
 }
 
 /// Reports data that a host serves although the file no longer assigns it to that host.
 fn check_unwanted_data(
     check: &mut Check<'_>,
-    exchanged: &BTreeSet<&str>,
+    switched: &BTreeSet<&str>,
     recover_with: Option<&HostName>,
     applied: Option<&Cluster>,
 ) {
     let parts = desired::parts(check.cluster, check.facts, recover_with, desired::Supply::Packages);
     for (host, keys) in leftovers::leftovers(&parts, check.facts) {
-        let engines = keys.iter().filter_map(|k| leftovers::serving_data(k)).filter(|c| !exchanged.contains(c.id()));
+        let engines = keys.iter().filter_map(|k| leftovers::serving_data(k)).filter(|c| !switched.contains(c.id()));
         for engine in engines.collect::<Vec<_>>() {
             if let Some(host) = check.cluster.host(&host) {
                 // A host that was removed as lost, and has returned.
-                let left = applied.is_some_and(|a| a.host(&host.name).is_none());
-                let note = if left {
+                let was_removed = applied.is_some_and(|a| a.host(&host.name).is_none());
+                let note = if was_removed {
                     Note::new("preflight-data-of-former").with("host", &host.name).with("address", host.address)
                 } else {
                     Note::new("preflight-data-unwanted").with("kind", engine.id())

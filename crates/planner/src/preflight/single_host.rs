@@ -94,7 +94,7 @@ fn check_membership(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     }
 }
 
-/// Whether Quorate can work on this system at all.
+/// Checks for root access, systemd and a tested operating system.
 fn check_system(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     if !facts.root {
         check.add_for_host(Severity::Error, host, Note::new("preflight-not-root").with("user", &host.ssh.user));
@@ -102,11 +102,11 @@ fn check_system(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     if !facts.systemd {
         check.add_for_host(Severity::Error, host, Note::new("preflight-no-systemd"));
     }
-    let image = matches!(check.cluster.engines, Some(model::Engines::Image { .. }));
+    let uses_image = matches!(check.cluster.engines, Some(model::Engines::Image { .. }));
     let system = (facts.os.as_str(), facts.os_version.as_str());
-    if !(TESTED_SYSTEMS.contains(&system) || (image && system == TESTED_WITH_IMAGE)) {
+    if !(TESTED_SYSTEMS.contains(&system) || (uses_image && system == TESTED_WITH_IMAGE)) {
         // An image has the tested engines; only the surrounding system is untested.
-        let code = if image { "preflight-os-around" } else { "preflight-os-untested" };
+        let code = if uses_image { "preflight-os-around" } else { "preflight-os-untested" };
         let note = Note::new(code).with("os", &facts.os).with("version", &facts.os_version);
         check.add_for_host(Severity::Warning, host, note);
     }

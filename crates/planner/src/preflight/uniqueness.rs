@@ -18,12 +18,12 @@ pub(super) fn identities(check: &mut Check<'_>) {
         check.add_for_cluster(Severity::Error, Note::new("preflight-same-machine").with("hosts", names(hosts)));
     }
 
-    let alike = [
+    let duplicates = [
         ("preflight-same-hostname", groups(check, |f| vec![f.hostname.to_ascii_lowercase()], |n| !n.is_empty())),
         ("preflight-same-machine-id", groups(check, |f| vec![f.machine_id.clone()], |n| !n.is_empty())),
         ("preflight-same-address", groups(check, |f| addresses(check, f), |_| true)),
     ];
-    for (code, groups) in alike {
+    for (code, groups) in duplicates {
         for (value, hosts) in groups {
             if !hosts.iter().all(|h| explained.contains(h)) {
                 check.add_for_cluster(
@@ -39,11 +39,11 @@ pub(super) fn identities(check: &mut Check<'_>) {
 fn groups<'a, T: Ord>(
     check: &Check<'a>,
     values: impl Fn(&'a Facts) -> Vec<T>,
-    counts: impl Fn(&T) -> bool,
+    is_relevant: impl Fn(&T) -> bool,
 ) -> BTreeMap<T, Vec<&'a HostName>> {
     let mut groups: BTreeMap<T, Vec<&HostName>> = BTreeMap::new();
     for (host, facts) in check.hosts() {
-        let values: BTreeSet<T> = values(facts).into_iter().filter(&counts).collect();
+        let values: BTreeSet<T> = values(facts).into_iter().filter(&is_relevant).collect();
         for value in values {
             groups.entry(value).or_default().push(&host.name);
         }
@@ -55,13 +55,14 @@ fn groups<'a, T: Ord>(
 /// A host's addresses in the cluster's networks. Duplicates are normal elsewhere, as on a container bridge, and for a
 /// virtual IP during a failover.
 fn addresses(check: &Check<'_>, facts: &Facts) -> Vec<String> {
-    let ours = |a: &IpAddr| check.cluster.networks.iter().any(|n| n.cidr.contains(a)) && !check.cluster.is_vip(*a);
+    let is_cluster_address =
+        |a: &IpAddr| check.cluster.networks.iter().any(|n| n.cidr.contains(a)) && !check.cluster.is_vip(*a);
     facts
         .interfaces
         .iter()
         .flat_map(|i| &i.addresses)
         .map(|(a, _)| a)
-        .filter(|a| ours(a))
+        .filter(|a| is_cluster_address(a))
         .map(ToString::to_string)
         .collect()
 }

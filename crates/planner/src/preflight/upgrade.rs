@@ -12,46 +12,47 @@ use crate::plan::Plan;
 /// The version of a package, by its name.
 pub type Versions<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// Checks an upgrade from the versions `was` to `now`. Returns warnings for the operator, or the refusal.
-pub fn check_upgrade(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result<Vec<Note>, Note> {
+/// Checks an upgrade from the `old` to the `new` versions. Returns warnings for the operator, or the refusal.
+pub fn check_upgrade(cluster: &Cluster, old: Versions<'_>, new: Versions<'_>) -> Result<Vec<Note>, Note> {
     let with_data = components::all().iter().filter(|c| c.data_unit().is_some() && !c.hosts(cluster).is_empty());
-    let (mut newer, mut notes) = (BTreeSet::new(), Vec::new());
+    let (mut upgrades, mut notes) = (BTreeSet::new(), Vec::new());
     for engine in with_data.filter_map(|c| c.descriptor().engine) {
-        let Some((was, now)) = was(engine.package).zip(now(engine.package)) else { continue };
-        let Some((from, to)) = major_minor(&was).zip(major_minor(&now)).filter(|(from, to)| from != to) else {
+        let Some((old, new)) = old(engine.package).zip(new(engine.package)) else { continue };
+        let Some((from, to)) = major_minor(&old).zip(major_minor(&new)).filter(|(from, to)| from != to) else {
             continue;
         };
-        let note = |code| Note::new(code).with("package", engine.package).with("was", &was).with("now", &now);
+        let note = |code| Note::new(code).with("package", engine.package).with("was", &old).with("now", &new);
         match engine.steps {
             _ if to < from => return Err(note("engines-older")),
             UpgradePath::OneMinor { .. } if to != (from.0, from.1 + 1) => return Err(note("engines-skip")),
             UpgradePath::WithoutCopies => notes.push(note("engines-no-copies")),
             UpgradePath::OneMinor { as_of } => {
-                let early = |(major, minor, least): &&(u32, u32, u32)| (*major, *minor) == from && patch(&was) < *least;
-                if let Some((major, minor, least)) = as_of.iter().find(early) {
-                    return Err(note("engines-patch-first").with("first", format!("{major}.{minor}.{least}")));
+                let is_too_old =
+                    |(major, minor, min_patch): &&(u32, u32, u32)| (*major, *minor) == from && patch(&old) < *min_patch;
+                if let Some((major, minor, min_patch)) = as_of.iter().find(is_too_old) {
+                    return Err(note("engines-patch-first").with("first", format!("{major}.{minor}.{min_patch}")));
                 }
             }
             UpgradePath::Any => {}
         }
-        newer.insert(format!("{} {}.{} → {}.{}", engine.package, from.0, from.1, to.0, to.1));
+        upgrades.insert(format!("{} {}.{} → {}.{}", engine.package, from.0, from.1, to.0, to.1));
     }
-    let newer = Vec::from_iter(newer).join(", ");
-    notes.extend((!newer.is_empty()).then(|| Note::new("engines-no-way-back").with("engines", newer)));
+    let upgrades = Vec::from_iter(upgrades).join(", ");
+    notes.extend((!upgrades.is_empty()).then(|| Note::new("engines-no-way-back").with("engines", upgrades)));
     Ok(notes)
 }
 
 /// A refusal if the host's data, from any installation, was written by a newer engine than `version` returns.
 pub fn newer_data_refusal(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Option<Note> {
     components::all().iter().filter_map(|c| c.descriptor().engine).find_map(|engine| {
-        let noted = engine.noted.iter().filter_map(|file| {
+        let recorded = engine.noted.iter().filter_map(|file| {
             let text = facts.get(&query::file(file))?.as_ref()?;
             Some((major_minor(text)?, text.trim().to_owned()))
         });
-        let (from, was) = noted.max()?;
-        let now = version(engine.package)?;
-        let older = || Note::new("preflight-data-newer").with("package", engine.package);
-        (major_minor(&now)? < from).then(|| older().with("was", was).with("now", now))
+        let (from, data_version) = recorded.max()?;
+        let new_version = version(engine.package)?;
+        let refusal = || Note::new("preflight-data-newer").with("package", engine.package);
+        (major_minor(&new_version)? < from).then(|| refusal().with("was", data_version).with("now", new_version))
     })
 }
 
@@ -59,12 +60,13 @@ pub fn newer_data_refusal(facts: &Facts, version: impl Fn(&str) -> Option<String
 pub fn check_plan_upgrades(cluster: &Cluster, plan: &Plan) -> Result<BTreeSet<Note>, (HostName, Note)> {
     let mut notes = BTreeSet::new();
     for step in &plan.steps {
-        let of = |name: &str| {
+        let version_change = |name: &str| {
             let change = step.changes.iter().find(|change| change.key.strip_prefix("package:") == Some(name))?;
             change.changes.iter().find(|aspect| aspect.aspect == "version")
         };
-        let result =
-            check_upgrade(cluster, &|name| Some(of(name)?.before.clone()), &|name| Some(of(name)?.after.clone()));
+        let result = check_upgrade(cluster, &|name| Some(version_change(name)?.before.clone()), &|name| {
+            Some(version_change(name)?.after.clone())
+        });
         notes.extend(result.map_err(|note| (step.host.clone(), note))?);
     }
     Ok(notes)
@@ -100,21 +102,22 @@ mod tests {
 
     #[test]
     fn downgrades_are_refused_and_etcd_upgrades_one_minor_version_at_a_time() {
-        let evaluate = |mode: &str, was: [&str; 2], now: [&str; 2]| {
+        let evaluate = |mode: &str, from: [&str; 2], to: [&str; 2]| {
             let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("galera: {}", mode)).unwrap();
-            let of = |versions: [&str; 2], name: &str| Some(versions[usize::from(name == "mariadb-server")].to_owned());
+            let version_of =
+                |versions: [&str; 2], name: &str| Some(versions[usize::from(name == "mariadb-server")].to_owned());
             let summary = |note: Note| {
                 format!("{} {}", note.code, note.args.get("package").or(note.args.get("engines")).unwrap())
             };
-            check_upgrade(&cluster, &|name| of(was, name), &|name| of(now, name))
+            check_upgrade(&cluster, &|name| version_of(from, name), &|name| version_of(to, name))
                 .map(|notes| notes.into_iter().map(summary).collect::<Vec<_>>())
                 .map_err(summary)
         };
-        let replicated = |was, now| evaluate("replication: {}", was, now);
+        let replicated = |from, to| evaluate("replication: {}", from, to);
         let (old, new) = (["3.4.23-4+b4", "1:10.11.19"], ["3.5.16-4", "1:11.8.3"]);
-        let no_way_back = "engines-no-way-back etcd-server 3.4 → 3.5, mariadb-server 10.11 → 11.8";
-        assert_eq!(replicated(old, new).unwrap(), [no_way_back]);
-        assert_eq!(evaluate("galera: {}", old, new).unwrap(), ["engines-no-copies mariadb-server", no_way_back]);
+        let irreversible = "engines-no-way-back etcd-server 3.4 → 3.5, mariadb-server 10.11 → 11.8";
+        assert_eq!(replicated(old, new).unwrap(), [irreversible]);
+        assert_eq!(evaluate("galera: {}", old, new).unwrap(), ["engines-no-copies mariadb-server", irreversible]);
         assert_eq!(replicated(old, ["3.4.37", "1:10.11.20"]).unwrap(), [""; 0]);
         assert_eq!(replicated(new, new).unwrap(), [""; 0]);
         assert_eq!(replicated(new, old).unwrap_err(), "engines-older etcd-server");
@@ -126,10 +129,11 @@ mod tests {
 
     #[test]
     fn an_image_must_be_signed_by_the_trusted_key() {
-        let by = |key: Option<&str>| Image { signer: key.map(str::to_owned), ..Image::default() };
-        let evaluate =
-            |before: Option<&Image>, wanted, new| signer_refusal(before, wanted, &by(new)).map(|note| note.to_string());
-        let (ours, unsigned) = (by(Some("ours")), by(None));
+        let signed_by = |key: Option<&str>| Image { signer: key.map(str::to_owned), ..Image::default() };
+        let evaluate = |before: Option<&Image>, wanted, new| {
+            signer_refusal(before, wanted, &signed_by(new)).map(|note| note.to_string())
+        };
+        let (ours, unsigned) = (signed_by(Some("ours")), signed_by(None));
         for (before, wanted, new) in [
             (None, None, None),
             (None, None, Some("anybody")),

@@ -16,8 +16,11 @@ use crate::plan::Plan;
 
 /// The engines that Quorate deploys to a host.
 fn engines(cluster: &Cluster, host: &Host) -> Vec<Engine> {
-    let here = components::on(cluster, host);
-    here.filter(|c| c.deployable(cluster, host) == Deployable::Now).filter_map(|c| c.descriptor().engine).collect()
+    let host_components = components::on(cluster, host);
+    host_components
+        .filter(|c| c.deployable(cluster, host) == Deployable::Now)
+        .filter_map(|c| c.descriptor().engine)
+        .collect()
 }
 
 /// Queries the versions that a host's package source would install.
@@ -30,49 +33,53 @@ fn query(cluster: &Cluster, host: &Host) -> Option<Query<Versions>> {
     (!packages.is_empty()).then(|| query::offered(packages))
 }
 
-/// The first host that cannot use its image, with the reason. The image lacks a package that every image should have,
-/// or one that the host has from the previous image, or a component refuses it.
+/// The first host that cannot use its engine image, with the reason: the image lacks a standard package, or one that
+/// the host has from the previous image, or a component refuses the image.
 pub fn first_image_refusal(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
     images: &ImageSet,
 ) -> Option<(HostName, Note)> {
-    let whole = installed::packages_for(&[]).iter().all(|package| images.images().all(|image| image.has(package.name)));
+    let are_complete =
+        installed::packages_for(&[]).iter().all(|package| images.images().all(|image| image.has(package.name)));
     cluster.hosts.iter().find_map(|host| {
-        let at = HostFacts { cluster, host, facts: facts.get(&host.name)? };
-        let image = images.nearest(at.facts.architecture);
-        let lacks = |resource| match resource {
+        let host_facts = HostFacts { cluster, host, facts: facts.get(&host.name)? };
+        let image = images.nearest(host_facts.facts.architecture);
+        let missing_package = |resource| match resource {
             Resource::Package { name, image: from, .. } if !image.has(&name) => {
-                let expected = from.is_some() || installed::is_from_image(&name, &at.facts.owned);
+                let expected = from.is_some() || installed::is_from_image(&name, &host_facts.facts.owned);
                 expected.then(|| Note::new("engines-lack").with("package", name))
             }
             _ => None,
         };
         // Rendering all of a host's resources is slow, so skip it where possible.
-        let may_lack =
-            !whole || at.facts.owned.iter().filter_map(|key| installed::declared_by(key)).any(|name| !image.has(name));
+        let may_lack = !are_complete
+            || host_facts.facts.owned.iter().filter_map(|key| installed::declared_by(key)).any(|name| !image.has(name));
         let note = components::on(cluster, host).find_map(|component| {
-            let wanted = if may_lack { installed::desired(component, at, image) } else { vec![] };
-            wanted.into_iter().find_map(lacks).or_else(|| component.preflight().image_refusal(at, image))
+            let wanted = if may_lack { installed::desired(component, host_facts, image) } else { vec![] };
+            wanted
+                .into_iter()
+                .find_map(missing_package)
+                .or_else(|| component.preflight().image_refusal(host_facts, image))
         });
         Some((host.name.clone(), note?))
     })
 }
 
-/// The refusals of a run with these images, as far as they can be found without a plan.
+/// Preflight errors for these engine images that can be found without a plan.
 pub fn image_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &ImageSet) -> Vec<Finding> {
-    let of_host = |host: &Host| {
-        let at =
+    let host_refusal = |host: &Host| {
+        let host_facts =
             HostFacts { cluster, host, facts: facts.get(&host.name).filter(|facts| lacks_package_manager(facts))? };
-        let image = images.nearest(at.facts.architecture);
-        let mut wanted = components::on(cluster, host).flat_map(|c| installed::desired(c, at, image));
+        let image = images.nearest(host_facts.facts.architecture);
+        let mut wanted = components::on(cluster, host).flat_map(|c| installed::desired(c, host_facts, image));
         wanted.find_map(|resource| match resource {
             Resource::Package { name, image: None, .. } => Some((host.name.clone(), not_in_image(&name))),
             _ => None,
         })
     };
     let refused = first_image_refusal(cluster, facts, images)
-        .map_or_else(|| cluster.hosts.iter().filter_map(of_host).collect(), |one| vec![one]);
+        .map_or_else(|| cluster.hosts.iter().filter_map(host_refusal).collect(), |refusal| vec![refusal]);
     refused.into_iter().map(error).collect()
 }
 
@@ -85,24 +92,24 @@ fn error((host, note): (HostName, Note)) -> Finding {
 }
 
 pub(super) fn check(check: &mut Check<'_>) {
-    let image = matches!(check.cluster.engines, Some(Engines::Image { .. }));
-    for (host, facts) in check.hosts().filter(|_| image) {
+    let uses_image = matches!(check.cluster.engines, Some(Engines::Image { .. }));
+    for (host, facts) in check.hosts().filter(|_| uses_image) {
         image_requirements::obstacles(facts).for_each(|note| check.add_for_host(Severity::Error, host, note));
         if let Some(note) = image_requirements::fapolicyd_warning(check.cluster, facts) {
             check.add_for_host(Severity::Warning, host, note);
         }
     }
-    if !image {
+    if !uses_image {
         outdated_joiners(check);
     }
-    for (host, facts) in check.hosts().filter(|_| !image) {
-        let Some(offered) = offered(check.cluster, host, facts) else { continue };
-        if let Some(note) = upgrade::newer_data_refusal(facts, |package| offered.get(package).cloned()) {
+    for (host, facts) in check.hosts().filter(|_| !uses_image) {
+        let Some(available) = offered(check.cluster, host, facts) else { continue };
+        if let Some(note) = upgrade::newer_data_refusal(facts, |package| available.get(package).cloned()) {
             check.add_for_host(Severity::Error, host, note);
         }
         let mut missing = Vec::new();
         for engine in engines(check.cluster, host) {
-            let Some(version) = offered.get(engine.package) else {
+            let Some(version) = available.get(engine.package) else {
                 missing.push(engine.package);
                 continue;
             };
@@ -112,11 +119,15 @@ pub(super) fn check(check: &mut Check<'_>) {
                 let oldest = format!("{}.{}", engine.oldest.0, engine.oldest.1);
                 check.add_for_host(Severity::Error, host, note("preflight-engine-old").with("oldest", oldest));
             } else if !engine.run.contains(&numbers) {
-                let run: Vec<_> = engine.run.iter().map(|(major, minor)| format!("{major}.{minor}")).collect();
-                check.add_for_host(Severity::Warning, host, note("preflight-engine-unrun").with("run", run.join(", ")));
+                let tested: Vec<_> = engine.run.iter().map(|(major, minor)| format!("{major}.{minor}")).collect();
+                check.add_for_host(
+                    Severity::Warning,
+                    host,
+                    note("preflight-engine-unrun").with("run", tested.join(", ")),
+                );
             }
         }
-        for note in known_bugs(check.cluster, host, offered) {
+        for note in known_bugs(check.cluster, host, available) {
             check.add_for_host(Severity::Warning, host, note);
         }
         if lacks_package_manager(facts) {
@@ -128,9 +139,9 @@ pub(super) fn check(check: &mut Check<'_>) {
     }
 }
 
-fn known_bugs(cluster: &Cluster, host: &Host, offered: &Versions) -> Vec<Note> {
+fn known_bugs(cluster: &Cluster, host: &Host, available: &Versions) -> Vec<Note> {
     let warning = |component: &dyn Component| {
-        let (package, version) = offered.get_key_value(component.descriptor().engine?.package)?;
+        let (package, version) = available.get_key_value(component.descriptor().engine?.package)?;
         let (major, minor) = major_minor(version)?;
         let note = component.preflight().version_warning(cluster, (major, minor, patch(version)))?;
         Some(note.with("package", package).with("version", version))
@@ -143,17 +154,17 @@ fn known_bugs(cluster: &Cluster, host: &Host, offered: &Versions) -> Vec<Note> {
 fn outdated_joiners(check: &mut Check<'_>) {
     for component in components::all().iter().filter(|c| c.data_unit().is_some()) {
         let (Some(engine), hosts) = (component.descriptor().engine, component.hosts(check.cluster)) else { continue };
-        let here = |host: &Host| hosts.iter().any(|h| h.name == host.name);
+        let is_member = |host: &Host| hosts.iter().any(|h| h.name == host.name);
         let version = |host: &Host, facts| offered(check.cluster, host, facts)?.get(engine.package).cloned();
-        let known = check.hosts().filter(|(host, _)| here(host)).filter_map(|(host, facts)| {
+        let versions = check.hosts().filter(|(host, _)| is_member(host)).filter_map(|(host, facts)| {
             let version = version(host, facts)?;
             Some((major_minor(&version)?, version, host, check.is_ours(facts)))
         });
-        let (members, newcomers): (Vec<_>, Vec<_>) = known.partition(|(.., ours)| *ours);
+        let (members, joiners): (Vec<_>, Vec<_>) = versions.partition(|(.., is_ours)| *is_ours);
         let Some((newest, running, member, _)) = members.into_iter().max_by_key(|(numbers, ..)| *numbers) else {
             continue;
         };
-        for (_, version, host, _) in newcomers.into_iter().filter(|(numbers, ..)| *numbers < newest) {
+        for (_, version, host, _) in joiners.into_iter().filter(|(numbers, ..)| *numbers < newest) {
             let note = Note::new("preflight-engine-behind").with("package", engine.package).with("version", version);
             check.add_for_host(Severity::Error, host, note.with("member", &member.name).with("running", &running));
         }
@@ -165,7 +176,7 @@ fn lacks_package_manager(facts: &Facts) -> bool {
     facts.get(&query::exists(PACKAGE_MANAGER)) == Some(&false)
 }
 
-/// Errors for the hosts that cannot install what the plan needs: they have no package manager, or cannot run the image.
+/// Errors for the hosts that cannot install the plan's packages: they have no package manager, or cannot run the image.
 pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
     let mut refused = BTreeMap::new();
     for step in &plan.steps {

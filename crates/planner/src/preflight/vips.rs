@@ -10,19 +10,19 @@ use wire::{FactQuery, Note};
 use super::{Check, Severity};
 
 pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    let first = |vip: &Vip| vip.candidates.first() == Some(&host.name);
+    let is_first_candidate = |vip: &Vip| vip.candidates.first() == Some(&host.name);
     let mut queries: Vec<_> =
-        cluster.vips().filter(|(_, v)| first(v)).map(|(_, v)| FactQuery::Answers(v.address)).collect();
-    let of_services = cluster.service_vips().filter(|(service, _)| service.hosts().first() == Some(&host.name));
-    queries.extend(of_services.map(|(_, vip)| FactQuery::Answers(vip)));
+        cluster.vips().filter(|(_, v)| is_first_candidate(v)).map(|(_, v)| FactQuery::Answers(v.address)).collect();
+    let service_vips = cluster.service_vips().filter(|(service, _)| service.hosts().first() == Some(&host.name));
+    queries.extend(service_vips.map(|(_, vip)| FactQuery::Answers(vip)));
     // One host listens on each network: the first candidate of its first virtual IP.
-    let mut heard = BTreeSet::new();
-    let listened = cluster.vips().filter(|(_, v)| heard.insert(v.network.as_str()) && first(v));
-    queries.extend(listened.map(|(_, vip)| FactQuery::from(vrids_query(cluster, host, vip))));
+    let mut networks = BTreeSet::new();
+    let monitored = cluster.vips().filter(|(_, v)| networks.insert(v.network.as_str()) && is_first_candidate(v));
+    queries.extend(monitored.map(|(_, vip)| FactQuery::from(vrids_query(cluster, host, vip))));
     queries
 }
 
-/// The VRIDs that a host hears on the network of a virtual IP.
+/// Queries the VRIDs that are advertised on the network of a virtual IP.
 fn vrids_query(cluster: &Cluster, host: &Host, vip: &Vip) -> Query<Vec<u8>> {
     cluster.service_link(host, vip.address).map_or_else(query::vrids, |link| query::vrids_at(link.address))
 }
@@ -41,30 +41,30 @@ pub(super) struct VirtualIp<'c> {
 }
 
 fn virtual_ips(cluster: &Cluster) -> impl Iterator<Item = VirtualIp<'_>> {
-    let of_endpoints = cluster.vips().map(|(e, v)| VirtualIp {
+    let endpoint_vips = cluster.vips().map(|(e, v)| VirtualIp {
         name: &e.name,
         address: v.address,
         candidates: &v.candidates,
         by: e.address_by,
     });
-    let of_services = cluster.service_vips().map(|(s, address)| VirtualIp {
+    let service_vips = cluster.service_vips().map(|(s, address)| VirtualIp {
         name: &s.name,
         address,
         candidates: s.hosts(),
         by: Owner::Quorate,
     });
-    of_endpoints.chain(of_services)
+    endpoint_vips.chain(service_vips)
 }
 
 /// The virtual IPs that are in neither the last applied file nor the one before it, which some hosts may still use. A
 /// reply from such an address comes from outside the cluster.
 pub(super) fn new_addresses<'c>(cluster: &'c Cluster, recent_clusters: &[Cluster]) -> Vec<VirtualIp<'c>> {
-    let had = |vip: &VirtualIp<'_>| {
+    let is_known = |vip: &VirtualIp<'_>| {
         let last = recent_clusters.iter().flat_map(virtual_ips).find(|before| before.address == vip.address);
         // An address that Quorate takes over from the platform counts as new: the platform must have released it.
-        last.is_some_and(|was| was.by == Owner::Quorate || vip.by == Owner::Platform)
+        last.is_some_and(|old| old.by == Owner::Quorate || vip.by == Owner::Platform)
     };
-    virtual_ips(cluster).filter(|vip| !had(vip)).collect()
+    virtual_ips(cluster).filter(|vip| !is_known(vip)).collect()
 }
 
 /// Reports virtual IPs that are already in use (CP-7).
@@ -77,19 +77,19 @@ pub(super) fn addresses(check: &mut Check<'_>) {
         let query = query::answers(vip.address);
         let note = |code: &str| Note::new(code).with("vip", vip.address).with("endpoint", vip.name);
         // A host does not reply to its own probe, so also check its interfaces.
-        let carried = check.hosts().find_map(|(host, facts)| {
-            let carries = |i: &&wire::Interface| i.addresses.iter().any(|(a, _)| *a == vip.address);
-            facts.interfaces.iter().find(carries).map(|i| (host, &i.name))
+        let assigned = check.hosts().find_map(|(host, facts)| {
+            let has_vip = |i: &&wire::Interface| i.addresses.iter().any(|(a, _)| *a == vip.address);
+            facts.interfaces.iter().find(has_vip).map(|i| (host, &i.name))
         });
-        if let Some((host, interface)) = carried {
+        if let Some((host, interface)) = assigned {
             // The platform may have been installed before Quorate.
             if vip.by == Owner::Quorate {
                 check.add_for_host(Severity::Error, host, note("preflight-vip-on-host").with("interface", interface));
             }
             continue;
         }
-        let answered = check.hosts().find_map(|(host, facts)| Some((host, facts.get(&query)?.as_ref()?)));
-        if let Some((host, mac)) = answered {
+        let reply = check.hosts().find_map(|(host, facts)| Some((host, facts.get(&query)?.as_ref()?)));
+        if let Some((host, mac)) = reply {
             check.add_for_host(Severity::Error, host, note("preflight-vip-taken").with("mac", mac));
         }
     }

@@ -16,14 +16,21 @@ struct Reports<'a>(Vec<(Option<&'a HostName>, &'a ProbeReport)>);
 
 impl<'a> Reports<'a> {
     fn of(seen: ClusterReports<'a>, from_operator: &'a [ProbeReport], probe: &str) -> Self {
-        let there = seen.reports.iter().flat_map(|(host, reports)| reports.iter().map(move |r| (Some(host), r)));
-        Self(from_operator.iter().map(|r| (None, r)).chain(there).filter(|(_, report)| report.name == probe).collect())
+        let from_hosts = seen.reports.iter().flat_map(|(host, reports)| reports.iter().map(move |r| (Some(host), r)));
+        Self(
+            from_operator
+                .iter()
+                .map(|r| (None, r))
+                .chain(from_hosts)
+                .filter(|(_, report)| report.name == probe)
+                .collect(),
+        )
     }
 
     /// The space-separated values of a reading, from the reporters that `include` selects.
     fn words(&self, reading: &str, include: impl Fn(Option<&HostName>) -> bool) -> BTreeSet<&'a str> {
         let readings = self.0.iter().filter(|(host, _)| include(*host)).filter_map(|(_, r)| r.readings.get(reading));
-        readings.flat_map(|words| words.split(' ')).collect()
+        readings.flat_map(|text| text.split(' ')).collect()
     }
 }
 
@@ -38,45 +45,45 @@ pub(super) fn findings(
     let backends = external_balancer::backend_probe(seen.cluster, endpoint).map(|probe| probe.name);
     let backends = Reports::of(seen, from_operator, &backends.unwrap_or_default());
     let mut found = BTreeSet::new();
-    for Published { address, probe, .. } in all.iter().filter(|place| place.endpoint.name == endpoint.name) {
-        let through = Reports::of(seen, from_operator, &probe.name);
-        let reports = through.0.iter().map(|(_, report)| report);
-        let tried: Vec<_> = reports.filter(|r| r.note.as_ref().is_none_or(|note| note.code != UNRESOLVED)).collect();
-        if tried.is_empty() && !through.0.is_empty() {
-            // Its clients may have another resolver.
+    for Published { address, probe, .. } in all.iter().filter(|port| port.endpoint.name == endpoint.name) {
+        let via_balancer = Reports::of(seen, from_operator, &probe.name);
+        let reports = via_balancer.0.iter().map(|(_, report)| report);
+        let resolved: Vec<_> = reports.filter(|r| r.note.as_ref().is_none_or(|note| note.code != UNRESOLVED)).collect();
+        if resolved.is_empty() && !via_balancer.0.is_empty() {
+            // The balancer's clients may have another resolver.
             found.insert(Finding::Remark(note("endpoint-external-unresolved").with("name", &address.host)));
         // Some balancers do not serve their own backends, so one successful probe is enough.
-        } else if !tried.iter().any(|report| report.ok) {
+        } else if !resolved.iter().any(|report| report.ok) {
             found.insert(Finding::Lost(note("endpoint-external-silent").with("address", address)));
         }
-        let unresolved = through.0.iter().filter(|(_, report)| !tried.contains(&report));
+        let unresolved = via_balancer.0.iter().filter(|(_, report)| !resolved.contains(&report));
         let unresolved: Vec<_> = unresolved.filter_map(|(host, _)| host.map(HostName::as_str)).collect();
-        if !tried.is_empty() && !unresolved.is_empty() && components::used_by_hosts(seen.cluster, endpoint) {
+        if !resolved.is_empty() && !unresolved.is_empty() && components::used_by_hosts(seen.cluster, endpoint) {
             let unknown = note("endpoint-external-unknown-to").with("name", &address.host);
             found.insert(Finding::Remark(unknown.with("hosts", unresolved.join(", "))));
         }
 
-        let open = |host: &Host, to_itself: bool| {
+        let is_open = |host: &Host, to_itself: bool| {
             let backend = SocketAddr::new(host.address, address.port).to_string();
-            backends.words(OPEN, |by| (by == Some(&host.name)) == to_itself).contains(backend.as_str())
+            backends.words(OPEN, |reporter| (reporter == Some(&host.name)) == to_itself).contains(backend.as_str())
         };
         // A host that does not listen is reported by its own probes.
-        let listening: Vec<_> = hosts.iter().copied().filter(|host| open(host, true)).collect();
-        let answered = through.words(ANSWERED, |_| true);
+        let listening: Vec<_> = hosts.iter().copied().filter(|host| is_open(host, true)).collect();
+        let answered = via_balancer.words(ANSWERED, |_| true);
         // A firewall that admits only the balancer is not a fault, and is then the same on all backends.
-        let admitted = listening.iter().any(|host| open(host, false));
-        let unheard = listening.iter().copied().filter(|host| !answered.contains(host.name.as_str()));
-        let (blocked, unused): (Vec<_>, Vec<_>) = unheard.partition(|host| admitted && !open(host, false));
-        let about = |code: &str, hosts: &[&Host]| {
+        let admitted = listening.iter().any(|host| is_open(host, false));
+        let not_seen = listening.iter().copied().filter(|host| !answered.contains(host.name.as_str()));
+        let (blocked, unused): (Vec<_>, Vec<_>) = not_seen.partition(|host| admitted && !is_open(host, false));
+        let hosts_note = |code: &str, hosts: &[&Host]| {
             let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
             note(code).with("hosts", names.join(", ")).with("port", address.port)
         };
         if !blocked.is_empty() {
-            found.insert(Finding::Degraded(about("endpoint-external-shut", &blocked)));
+            found.insert(Finding::Degraded(hosts_note("endpoint-external-shut", &blocked)));
             found.insert(Finding::Tolerates(listening.len() - blocked.len() - 1));
         }
         if !unused.is_empty() && !answered.is_empty() {
-            found.insert(Finding::Remark(about("endpoint-external-unused", &unused)));
+            found.insert(Finding::Remark(hosts_note("endpoint-external-unused", &unused)));
         }
     }
     found.into_iter().collect()

@@ -13,117 +13,118 @@ impl AddressChanges {
     /// Copies the networks, the addresses and the SSH settings of `after` into `cluster`. Lists are paired by position.
     pub(super) fn adopt(cluster: &mut Cluster, after: &Cluster) -> Self {
         let mut changes = Self::default();
-        for (was, is) in cluster.networks.iter().zip(&after.networks) {
-            changes.0.insert((was.cidr.network(), is.cidr.network()));
+        for (old, new) in cluster.networks.iter().zip(&after.networks) {
+            changes.0.insert((old.cidr.network(), new.cidr.network()));
         }
         cluster.networks.clone_from(&after.networks);
-        for (was, is) in cluster.hosts.iter_mut().zip(&after.hosts) {
-            changes.host(was, is);
+        for (old, new) in cluster.hosts.iter_mut().zip(&after.hosts) {
+            changes.host(old, new);
         }
-        for (was, is) in cluster.endpoints.iter_mut().zip(&after.endpoints) {
-            changes.endpoint(was, is);
+        for (old, new) in cluster.endpoints.iter_mut().zip(&after.endpoints) {
+            changes.endpoint(old, new);
         }
-        for (was, is) in cluster.services.iter_mut().zip(&after.services) {
-            changes.service(was, is);
+        for (old, new) in cluster.services.iter_mut().zip(&after.services) {
+            changes.service(old, new);
         }
-        if let (Some(was), Some(is)) = (&mut cluster.database, &after.database) {
-            changes.database(was, is);
+        if let (Some(old), Some(new)) = (&mut cluster.database, &after.database) {
+            changes.database(old, new);
         }
-        if let (Some(Storage::External { address: was, .. }), Some(Storage::External { address: is, .. })) =
+        if let (Some(Storage::External { address: old, .. }), Some(Storage::External { address: new, .. })) =
             (&mut cluster.storage, &after.storage)
         {
-            changes.server(was, is);
+            changes.server(old, new);
         }
-        if let (Some(was), Some(is)) = (&mut cluster.time, &after.time) {
-            for (was, is) in was.servers.iter_mut().zip(&is.servers) {
-                changes.server(was, is);
+        if let (Some(old), Some(new)) = (&mut cluster.time, &after.time) {
+            for (old, new) in old.servers.iter_mut().zip(&new.servers) {
+                changes.server(old, new);
             }
         }
         let former_dns = cluster.bootstrap.as_mut().and_then(|pair| pair.dns.as_mut()?.server.as_mut());
         let dns = after.bootstrap.as_ref().and_then(|pair| pair.dns.as_ref()?.server.as_ref());
-        if let Some((was, is)) = former_dns.zip(dns) {
-            changes.address(&mut was.address, is.address);
+        if let Some((old, new)) = former_dns.zip(dns) {
+            changes.address(&mut old.address, new.address);
         }
         changes
     }
 
     /// Whether two texts are equal except for these changes, as in a URL that contains a virtual IP.
-    pub(super) fn explain(&self, was: &str, is: &str) -> bool {
-        let matches =
-            |was: &str, is: &str| was == is || parse_both(was, is).is_some_and(|addresses| self.0.contains(&addresses));
+    pub(super) fn explain(&self, old: &str, new: &str) -> bool {
+        let matches = |old: &str, new: &str| {
+            old == new || parse_both(old, new).is_some_and(|addresses| self.0.contains(&addresses))
+        };
         let is_separator = |c: char| !c.is_ascii_digit() && c != '.';
-        matches(was, is)
-            || (was.matches(is_separator).eq(is.matches(is_separator))
-                && was.split(is_separator).zip(is.split(is_separator)).all(|(was, is)| matches(was, is)))
+        matches(old, new)
+            || (old.matches(is_separator).eq(new.matches(is_separator))
+                && old.split(is_separator).zip(new.split(is_separator)).all(|(old, new)| matches(old, new)))
     }
 
-    fn address(&mut self, was: &mut IpAddr, is: IpAddr) {
-        self.0.insert((std::mem::replace(was, is), is));
+    fn address(&mut self, old: &mut IpAddr, new: IpAddr) {
+        self.0.insert((std::mem::replace(old, new), new));
     }
 
     /// A server that is given by its DNS name keeps that name when it moves.
-    fn server(&mut self, was: &mut String, is: &str) {
-        if let Some(addresses) = parse_both(was, is) {
+    fn server(&mut self, old: &mut String, new: &str) {
+        if let Some(addresses) = parse_both(old, new) {
             self.0.insert(addresses);
-            is.clone_into(was);
+            new.clone_into(old);
         }
     }
 
-    fn host(&mut self, was: &mut Host, is: &Host) {
-        self.address(&mut was.address, is.address);
-        self.0.extend(was.external_address.zip(is.external_address));
-        self.0.extend(was.service_addresses.iter().copied().zip(is.service_addresses.iter().copied()));
-        was.external_address = is.external_address;
-        was.service_addresses.clone_from(&is.service_addresses);
-        was.ssh.clone_from(&is.ssh);
+    fn host(&mut self, old: &mut Host, new: &Host) {
+        self.address(&mut old.address, new.address);
+        self.0.extend(old.external_address.zip(new.external_address));
+        self.0.extend(old.service_addresses.iter().copied().zip(new.service_addresses.iter().copied()));
+        old.external_address = new.external_address;
+        old.service_addresses.clone_from(&new.service_addresses);
+        old.ssh.clone_from(&new.ssh);
     }
 
-    fn endpoint(&mut self, was: &mut Endpoint, is: &Endpoint) {
-        match (&mut was.kind, &is.kind) {
-            (EndpointKind::Vip(was), EndpointKind::Vip(is)) => {
-                self.address(&mut was.address, is.address);
-                was.network.clone_from(&is.network);
-                was.prefix = is.prefix;
-                was.vrid = is.vrid;
+    fn endpoint(&mut self, old: &mut Endpoint, new: &Endpoint) {
+        match (&mut old.kind, &new.kind) {
+            (EndpointKind::Vip(old), EndpointKind::Vip(new)) => {
+                self.address(&mut old.address, new.address);
+                old.network.clone_from(&new.network);
+                old.prefix = new.prefix;
+                old.vrid = new.vrid;
             }
-            (EndpointKind::External { address: was }, EndpointKind::External { address: is }) => self.server(was, is),
+            (EndpointKind::External { address: old }, EndpointKind::External { address: new }) => self.server(old, new),
             _ => {}
         }
-        let former_fallback = was.lvs.as_mut().and_then(|lvs| lvs.sorry.as_mut());
-        if let Some(((was, _), (is, _))) = former_fallback.zip(is.lvs.as_ref().and_then(|lvs| lvs.sorry)) {
-            self.address(was, is);
+        let former_fallback = old.lvs.as_mut().and_then(|lvs| lvs.sorry.as_mut());
+        if let Some(((old, _), (new, _))) = former_fallback.zip(new.lvs.as_ref().and_then(|lvs| lvs.sorry)) {
+            self.address(old, new);
         }
     }
 
-    fn service(&mut self, was: &mut Service, is: &Service) {
-        if let Some((former, vip)) = was.vip.zip(is.vip) {
+    fn service(&mut self, old: &mut Service, new: &Service) {
+        if let Some((former, vip)) = old.vip.zip(new.vip) {
             self.0.insert((former.addr(), vip.addr()));
-            was.vip = Some(vip);
+            old.vip = Some(vip);
         }
-        if let (ServicePlace::External { address: was }, ServicePlace::External { address: is }) =
-            (&mut was.place, &is.place)
+        if let (ServicePlace::External { address: old }, ServicePlace::External { address: new }) =
+            (&mut old.place, &new.place)
         {
-            self.server(was, is);
+            self.server(old, new);
         }
-        if let (Some(Program::Export { clients: was }), Some(Program::Export { clients: is })) =
-            (was.run.as_mut().map(|run| &mut run.program), is.run.as_ref().map(|run| &run.program))
+        if let (Some(Program::Export { clients: old }), Some(Program::Export { clients: new })) =
+            (old.run.as_mut().map(|run| &mut run.program), new.run.as_ref().map(|run| &run.program))
         {
-            was.clone_from(is);
+            old.clone_from(new);
         }
     }
 
-    fn database(&mut self, was: &mut Database, is: &Database) {
-        if let (DatabaseMode::External { host: was, .. }, DatabaseMode::External { host: is, .. }) =
-            (&mut was.mode, &is.mode)
+    fn database(&mut self, old: &mut Database, new: &Database) {
+        if let (DatabaseMode::External { host: old, .. }, DatabaseMode::External { host: new, .. }) =
+            (&mut old.mode, &new.mode)
         {
-            self.server(was, is);
+            self.server(old, new);
         }
-        for (was, is) in was.accounts.iter_mut().zip(&is.accounts) {
-            was.hosts.clone_from(&is.hosts);
+        for (old, new) in old.accounts.iter_mut().zip(&new.accounts) {
+            old.hosts.clone_from(&new.hosts);
         }
     }
 }
 
-fn parse_both(was: &str, is: &str) -> Option<(IpAddr, IpAddr)> {
-    Some((was.parse().ok()?, is.parse().ok()?))
+fn parse_both(old: &str, new: &str) -> Option<(IpAddr, IpAddr)> {
+    Some((old.parse().ok()?, new.parse().ok()?))
 }

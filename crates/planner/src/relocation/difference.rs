@@ -20,15 +20,15 @@ pub(super) fn other_change(applied: &str, after: &Cluster, moves: &[HostMove]) -
 
 fn difference(before: &Value, after: &Value, changes: &AddressChanges) -> Option<String> {
     match (before, after) {
-        (Value::Object(was), Value::Object(is)) => {
-            let mut keys = was.keys().chain(is.keys());
+        (Value::Object(old), Value::Object(new)) => {
+            let mut keys = old.keys().chain(new.keys());
             keys.find_map(|key| Some(format!(".{key}{}", difference(&before[key], &after[key], changes)?)))
         }
-        (Value::Array(was), Value::Array(is)) if was.len() == is.len() => {
-            let mut pairs = was.iter().zip(is).enumerate();
-            pairs.find_map(|(index, (was, is))| Some(format!("[{index}]{}", difference(was, is, changes)?)))
+        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
+            let mut pairs = old.iter().zip(new).enumerate();
+            pairs.find_map(|(index, (old, new))| Some(format!("[{index}]{}", difference(old, new, changes)?)))
         }
-        (Value::String(was), Value::String(is)) => (!changes.explain(was, is)).then(String::new),
+        (Value::String(old), Value::String(new)) => (!changes.explain(old, new)).then(String::new),
         _ => (before != after).then(String::new),
     }
 }

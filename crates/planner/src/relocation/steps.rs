@@ -12,17 +12,18 @@ use wire::{Note, Resource};
 use crate::desired::{Part, Supply, parts};
 use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
 
-/// Seconds: a database writes back its buffer pool, or etcd replays its log.
+/// Long enough for a database to flush its buffer pool, or for etcd to replay its log.
 const STEP_TIMEOUT_S: u64 = 900;
 
-/// `full` is the ordinary plan for the new file. Only its files are taken over; a run that follows starts the units.
+/// `full` is the ordinary plan for the new file. Only its configure steps are used; the next run starts the units.
 pub fn plan(view: ClusterFacts<'_>, moves: &[HostMove], supply: Supply<'_>, full: Plan) -> Result<Plan, Note> {
     let mut relocations = BTreeMap::new();
     for component in components::all() {
         relocations.insert(component.id(), component.membership().relocation(view, moves)?);
     }
     let hosts: Vec<_> = view.cluster.hosts.iter().collect();
-    let moved: BTreeSet<_> = view.moved(&hosts, moves).into_iter().map(|(at, _)| &at.host.name).collect();
+    let moved: BTreeSet<_> =
+        view.moved(&hosts, moves).into_iter().map(|(host_facts, _)| &host_facts.host.name).collect();
 
     let mut parts = parts(view.cluster, view.facts, None, supply);
     parts.retain(|part| !part.once && moved.contains(&part.host) && !prepares_host(part.component.id()));
@@ -49,20 +50,20 @@ pub fn plan(view: ClusterFacts<'_>, moves: &[HostMove], supply: Supply<'_>, full
     Ok(Plan { steps, remarks, leftovers: BTreeMap::new(), differs: vec![], cluster: full.cluster, absent: full.absent })
 }
 
-/// These components keep running: the clock and the firewall depend on no identity.
+/// These components keep running: the clock and the firewall do not depend on the host's name or address.
 fn prepares_host(id: &str) -> bool {
     components::by_id(id).is_some_and(|component| component.descriptor().order.prepares_host)
 }
 
 /// The length of the longest chain of components that start before this one.
-fn depth(id: &'static str, known: &mut BTreeMap<&'static str, usize>) -> usize {
-    if let Some(found) = known.get(id) {
+fn depth(id: &'static str, cache: &mut BTreeMap<&'static str, usize>) -> usize {
+    if let Some(found) = cache.get(id) {
         return *found;
     }
-    known.insert(id, 0);
+    cache.insert(id, 0);
     let earlier = components::after(id).into_iter().chain(components::after_everywhere(id));
-    let found = earlier.map(|other| depth(other, known) + 1).max().unwrap_or(0);
-    known.insert(id, found);
+    let found = earlier.map(|other| depth(other, cache) + 1).max().unwrap_or(0);
+    cache.insert(id, found);
     found
 }
 
@@ -117,7 +118,7 @@ fn append(
     }
 }
 
-/// The guard is consulted once for the whole move, so no step counts as disruptive, and none is rolled back.
+/// The quorum guard runs once for the whole move, so no step counts as disruptive, and none is rolled back.
 fn step(component: &str, host: &HostName, phase: &str, resources: Vec<Resource>) -> Step {
     let change = |resource: &Resource| {
         let kind = if resource.is_unit() { ChangeKind::Stop } else { ChangeKind::Change };

@@ -69,14 +69,14 @@ impl World {
         self.observed.remove(&host);
         self.absent.insert(host, Note::new("ssh-timeout"));
         // Cluster-wide resources may now be compared on another host, or on none.
-        for (host, mut now) in observed(&self.cluster, &self.facts, self.settled) {
+        for (host, mut current) in observed(&self.cluster, &self.facts, self.settled) {
             let list = self.observed.entry(host).or_default();
-            for observed in &mut now {
+            for observed in &mut current {
                 if let Some(before) = list.iter().find(|o| o.key == observed.key) {
                     observed.clone_from(before);
                 }
             }
-            *list = now;
+            *list = current;
         }
         self
     }
@@ -108,13 +108,13 @@ impl World {
         plan
     }
 
-    /// The plan, a line per step.
+    /// The plan, with one line per step.
     pub fn lines(&self) -> Vec<String> {
         self.plan().steps.iter().map(line).collect()
     }
 }
 
-/// A step: what it does, what it needs, and why it cannot be done now.
+/// Formats a step with its changes, its dependencies and the reason why it is blocked.
 pub fn line(step: &planner::Step) -> String {
     let mut line = format!("{}:", step.id);
     for change in &step.changes {
@@ -167,10 +167,10 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
             FactQuery::ServerSettings { .. } => Fact::ServerSettings(None),
             FactQuery::TimeZone => Fact::TimeZone(wire::database::time_zone::ZoneFacts::default()),
             FactQuery::Brick(_) => {
-                let place = 1 + cluster.hosts.iter().position(|other| other.name == host.name).unwrap();
-                let place = settled.then(|| format!("cluster demo, brick {place} of 3, 3 copies"));
+                let position = 1 + cluster.hosts.iter().position(|other| other.name == host.name).unwrap();
+                let position = settled.then(|| format!("cluster demo, brick {position} of 3, 3 copies"));
                 Fact::Brick(wire::storage::BrickFacts {
-                    place,
+                    place: position,
                     prepared: settled,
                     filled: settled,
                     ..Default::default()

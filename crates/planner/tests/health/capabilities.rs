@@ -11,34 +11,34 @@ fn no_cause_is_guessed_if_all_hosts_are_unreachable() {
 }
 
 #[test]
-fn capabilities_and_their_margins() {
+fn capability_states_and_margins_follow_from_probe_results() {
     let three = || Probed::healthy(Preset::ThreeNode);
     let cases: &[(&str, Probed, &str)] = &[
-        ("all well", three(), "Healthy: coordination Healthy 1/1; database Healthy 1/1; ingress Healthy 2/2"),
+        ("healthy", three(), "Healthy: coordination Healthy 1/1; database Healthy 1/1; ingress Healthy 2/2"),
         (
-            "a host that the operator cannot ask, and which serves clients",
+            "a host that the operator cannot reach, and which serves clients",
             three().held("database", &[]).held("platform", &["node2"]).without("node1"),
             "Degraded: coordination Degraded 0/1; database Degraded 0/1 \
              vip-holder-unasked endpoint=database hosts=node1; ingress Degraded 1/2",
         ),
         (
-            "one host away, and its addresses have moved",
+            "one host unreachable, and its addresses have moved",
             three().without("node1").held("platform", &["node2"]).held("database", &["node3"]),
             "Degraded: coordination Degraded 0/1; database Degraded 0/1; ingress Degraded 1/2",
         ),
         (
-            "one host away, and its addresses have not moved yet",
+            "one host unreachable, and its addresses have not moved yet",
             three().without("node1").silent("platform", &[]).silent("database", &[]),
             "Lost: coordination Degraded 0/1; database Lost -/1 vip-no-holder endpoint=database; \
              ingress Lost -/2 vip-no-holder endpoint=platform",
         ),
         (
-            "two hosts away",
+            "two hosts unreachable",
             three().without("node2").without("node3"),
             "Lost: coordination Lost -/1; database Lost -/1; ingress Degraded 0/2",
         ),
         (
-            "all hosts away",
+            "all hosts unreachable",
             three().without("node1").without("node2").without("node3"),
             "Lost: coordination Lost -/1 no-host-reached; database Lost -/1 no-host-reached; \
              ingress Lost -/2 no-host-reached",
@@ -94,7 +94,7 @@ fn capabilities_and_their_margins() {
             "Lost: coordination Healthy 1/1; database Lost -/1; ingress Healthy 2/2",
         ),
         (
-            "no agent can name a writer",
+            "no agent can elect a writer",
             three().failing("agent", "node1").failing("agent", "node2").failing("agent", "node3"),
             "Lost: coordination Healthy 1/1; database Lost -/1; ingress Healthy 2/2",
         ),
@@ -109,7 +109,7 @@ fn capabilities_and_their_margins() {
             "Degraded: coordination Healthy 1/1; database Degraded 0/1; ingress Healthy 2/2",
         ),
         (
-            "something noteworthy on a host that works",
+            "a warning on a working host",
             three().noted("galera", "node2", "galera-donor"),
             "Degraded: coordination Healthy 1/1; database Healthy 1/1; ingress Healthy 2/2",
         ),
@@ -124,7 +124,7 @@ fn capabilities_and_their_margins() {
             "Healthy: coordination Healthy 1/1; database Healthy 1/1; ingress Healthy 2/2",
         ),
         (
-            "five hosts, one that only keeps data away",
+            "five hosts, one database-only host unreachable",
             Probed::healthy(Preset::FiveNode).without("node5"),
             "Degraded: coordination Healthy 1/1; database Degraded 0/1; ingress Healthy 2/2",
         ),
@@ -135,7 +135,7 @@ fn capabilities_and_their_margins() {
 }
 
 #[test]
-fn hosts_and_components() {
+fn health_is_reported_per_host_and_per_component() {
     let health = Probed::healthy(Preset::ThreeNode).without("node1").failing("etcd", "node3").health();
     let hosts: Vec<_> = health
         .hosts
@@ -149,7 +149,7 @@ fn hosts_and_components() {
         [
             ("node1", false, State::Lost, "ssh-timeout".to_owned()),
             ("node2", true, State::Healthy, String::new()),
-            // Its member and its disk.
+            // One note for the etcd member, one for its disk.
             ("node3", true, State::Degraded, "broken, broken".to_owned()),
         ]
     );
@@ -164,7 +164,7 @@ fn hosts_and_components() {
 /// are covered by the components that are probed.
 #[test]
 fn a_component_without_probes_is_up_while_its_host_is_reachable() {
-    let plan = || {
+    let healthy = || {
         let cluster = model::parse(include_str!("../../../../examples/cloudpods-4.yaml")).unwrap();
         let reports = healthy_reports(&cluster);
         Probed { cluster, reports, absent: BTreeMap::new() }
@@ -174,48 +174,51 @@ fn a_component_without_probes_is_up_while_its_host_is_reachable() {
         let found = health.capabilities.iter().find(|c| c.capability.id() == capability).unwrap();
         (found.state, found.margin)
     };
-    assert_eq!(plan().health().state, State::Healthy);
-    assert_eq!(state(plan(), "control"), (State::Healthy, Some(0)));
-    assert_eq!(state(plan(), "workloads"), (State::Healthy, Some(2)));
+    assert_eq!(healthy().health().state, State::Healthy);
+    assert_eq!(state(healthy(), "control"), (State::Healthy, Some(0)));
+    assert_eq!(state(healthy(), "workloads"), (State::Healthy, Some(2)));
     // There was no tolerance to lose: the database host is already a single point of failure.
-    assert_eq!(state(plan().without("node2"), "control"), (State::Healthy, Some(0)));
-    assert_eq!(state(plan().without("node2"), "workloads"), (State::Degraded, Some(1)));
-    assert_eq!(state(plan().failing("mariadb", "node4"), "control"), (State::Lost, None));
-    assert_eq!(state(plan().failing("mariadb", "node4"), "workloads"), (State::Healthy, Some(2)));
-    assert_eq!(state(plan().held("platform", &[]), "control"), (State::Lost, None), "users come in there");
+    assert_eq!(state(healthy().without("node2"), "control"), (State::Healthy, Some(0)));
+    assert_eq!(state(healthy().without("node2"), "workloads"), (State::Degraded, Some(1)));
+    assert_eq!(state(healthy().failing("mariadb", "node4"), "control"), (State::Lost, None));
+    assert_eq!(state(healthy().failing("mariadb", "node4"), "workloads"), (State::Healthy, Some(2)));
+    assert_eq!(
+        state(healthy().held("platform", &[]), "control"),
+        (State::Lost, None),
+        "users connect through this endpoint"
+    );
 
-    let outside = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
-    let reports = healthy_reports(&outside);
-    let health = Probed { cluster: outside, reports, absent: BTreeMap::new() }.health();
+    let external = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
+    let reports = healthy_reports(&external);
+    let health = Probed { cluster: external, reports, absent: BTreeMap::new() }.health();
     let seen: Vec<_> = health.capabilities.iter().map(|c| c.capability.id()).collect();
     // Storage and artifacts are external too, but are not probed.
     assert_eq!(seen, ["control", "coordination", "database", "ingress", "workloads"]);
 }
 
-/// Every host that needs an external database probes it. It is available while one of them can use it.
 #[test]
-fn an_external_database_is_what_its_users_see() {
-    let plan = || {
+fn an_external_database_is_up_while_any_host_can_use_it() {
+    let healthy = || {
         let cluster = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
         let reports = healthy_reports(&cluster);
         Probed { cluster, reports, absent: BTreeMap::new() }
     };
     let states = |probed: Probed| {
         let health = probed.health();
-        let of = |id: &str| health.capabilities.iter().find(|c| c.capability.id() == id).unwrap();
-        let notes: Vec<_> = of("database").notes.iter().map(ToString::to_string).collect();
-        (of("database").state, of("control").state, of("workloads").state, notes)
+        let capability = |id: &str| health.capabilities.iter().find(|c| c.capability.id() == id).unwrap();
+        let notes: Vec<_> = capability("database").notes.iter().map(ToString::to_string).collect();
+        (capability("database").state, capability("control").state, capability("workloads").state, notes)
     };
     use State::{Healthy, Lost};
-    assert_eq!(states(plan()), (Healthy, Healthy, Healthy, vec![]));
-    assert_eq!(states(plan().failing("external", "node1")), (Healthy, Healthy, Healthy, vec![]));
-    assert_eq!(plan().failing("external", "node1").health().state, State::Degraded, "one host's way to it is lost");
-    let all = plan().failing("external", "node1").failing("external", "node2").failing("external", "node3");
+    assert_eq!(states(healthy()), (Healthy, Healthy, Healthy, vec![]));
+    assert_eq!(states(healthy().failing("external", "node1")), (Healthy, Healthy, Healthy, vec![]));
+    assert_eq!(healthy().failing("external", "node1").health().state, State::Degraded, "one host cannot reach it");
+    let all = healthy().failing("external", "node1").failing("external", "node2").failing("external", "node3");
     let note = "outside-lost what=database: mysql.example.com:3306".to_owned();
     assert_eq!(states(all), (Lost, Lost, Healthy, vec![note]));
 }
 
-/// The run that grows one host to three was interrupted: etcd works as before.
+/// A scale-out from one host to three was interrupted: etcd works as before.
 #[test]
 fn members_that_have_not_joined_do_not_count_against_the_quorum() {
     let mut probed = Probed::healthy(Preset::ThreeNode);

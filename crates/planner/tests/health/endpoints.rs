@@ -5,32 +5,32 @@ use super::*;
 /// The operator's machine counts as a client, but if only its probe fails, its own network may be the cause.
 #[test]
 fn the_operators_machine_counts_as_a_client() {
-    let line = |probed: Probed, here: bool| {
+    let line = |probed: Probed, ok: bool| {
         let probes = components::published(&probed.cluster).into_iter().map(|p| p.probe);
         let report = |p: wire::Probe| ProbeReport {
             component: p.component,
             name: p.name,
-            ok: here,
+            ok,
             note: None,
             readings: BTreeMap::new(),
             took_ms: 1,
         };
-        let here: Vec<_> = probes.map(report).collect();
-        let health = planner::health::health_from(probed.seen(), &here);
+        let from_operator: Vec<_> = probes.map(report).collect();
+        let health = planner::health::health_from(probed.seen(), &from_operator);
         let ingress = health.capabilities.iter().find(|c| c.capability.id() == "ingress").unwrap();
         let codes = |notes: &[Note]| notes.iter().map(|n| n.code.clone()).collect::<Vec<_>>().join(" ");
         (ingress.state, codes(&ingress.notes), codes(&health.remarks))
     };
     let three = || Probed::healthy(Preset::ThreeNode);
-    let behind_a_filter = || three().silent("platform", &["node1"]);
-    let words = |state, notes: &str, remarks: &str| (state, notes.to_owned(), remarks.to_owned());
-    let away = "endpoint-not-from-here endpoint-not-from-here";
-    assert_eq!(line(three(), true), words(State::Healthy, "", ""));
-    assert_eq!(line(three(), false), words(State::Healthy, "", away));
-    assert_eq!(line(behind_a_filter(), true), words(State::Degraded, "endpoint-missed", ""));
-    assert_eq!(line(behind_a_filter(), false).0, State::Lost);
-    let alone = "endpoint-not-from-here endpoint-not-from-here";
-    assert_eq!(line(Probed::healthy(Preset::Single), false), words(State::Healthy, "", alone));
+    let firewalled = || three().silent("platform", &["node1"]);
+    let expected = |state, notes: &str, remarks: &str| (state, notes.to_owned(), remarks.to_owned());
+    let two_remarks = "endpoint-not-from-here endpoint-not-from-here";
+    assert_eq!(line(three(), true), expected(State::Healthy, "", ""));
+    assert_eq!(line(three(), false), expected(State::Healthy, "", two_remarks));
+    assert_eq!(line(firewalled(), true), expected(State::Degraded, "endpoint-missed", ""));
+    assert_eq!(line(firewalled(), false).0, State::Lost);
+    let single_remarks = "endpoint-not-from-here endpoint-not-from-here";
+    assert_eq!(line(Probed::healthy(Preset::Single), false), expected(State::Healthy, "", single_remarks));
 }
 
 /// The hosts get replies, the operator's machine gets none, and node1's firewall rules would block all other clients.
@@ -43,27 +43,27 @@ fn a_firewall_that_admits_only_hosts_breaks_endpoints_for_external_clients() {
             probed.reports.get_mut(&filtering.into()).unwrap().iter_mut().find(|r| r.name == "lets-in").unwrap();
         firewall.readings.extend([80, 3306].map(|port| (format!("{}{port}", wire::HOSTS_ONLY), "nft …".to_owned())));
         let refused = |p: components::Published<'_>| ProbeReport { name: p.probe.name, ok: false, ..firewall.clone() };
-        let here: Vec<_> = components::published(&probed.cluster).into_iter().map(refused).collect();
-        let health = planner::health::health_from(probed.seen(), &here);
+        let from_operator: Vec<_> = components::published(&probed.cluster).into_iter().map(refused).collect();
+        let health = planner::health::health_from(probed.seen(), &from_operator);
         ["ingress", "database"].map(|capability| state_of(&health, capability))
     };
-    let (lost, well) = ((State::Lost, "endpoint-hosts-only".to_owned()), (State::Healthy, String::new()));
+    let (lost, healthy) = ((State::Lost, "endpoint-hosts-only".to_owned()), (State::Healthy, String::new()));
     let text = model::preset(Preset::ThreeNode);
     assert_eq!(evaluate(text, "node1"), [lost.clone(), lost.clone()]);
     let standby = (State::Degraded, "endpoint-standby-hosts-only".to_owned());
     assert_eq!(evaluate(text, "node2"), [standby.clone(), standby], "it holds no address");
     let services = include_str!("../../../../examples/services.yaml");
-    assert_eq!(evaluate(services, "node1")[1], well);
+    assert_eq!(evaluate(services, "node1")[1], healthy);
     assert_eq!(evaluate(&services.replace("{{ database.shop.url }}", ""), "node1")[1], lost, "no service uses it");
     assert_eq!(
         evaluate(&text.replace("[control,", "[compute, control,"), "node1"),
-        [lost, well],
+        [lost, healthy],
         "hosts use the database"
     );
 }
 
 #[test]
-fn a_service_is_lost_where_the_gateway_of_its_clients_reaches_no_server() {
+fn a_service_is_lost_if_the_active_gateway_reaches_no_backend() {
     let evaluate = |gateways: &[&str]| {
         let cluster = model::parse(include_str!("../../../../examples/services.yaml")).unwrap();
         let mut probed = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
@@ -80,12 +80,12 @@ fn a_service_is_lost_where_the_gateway_of_its_clients_reaches_no_server() {
 
 /// A run was interrupted while the database's address changed: clients are served at the old address.
 #[test]
-fn a_changing_address_is_lost_only_if_the_old_one_fails_too() {
+fn a_changing_vip_is_lost_only_if_the_old_address_fails_too() {
     let before = cluster(Preset::ThreeNode);
     let text = model::preset(Preset::ThreeNode).replace("10.88.0.101", "10.88.0.111");
     let after = model::parse(&text).unwrap();
-    let between = planner::vip_change::overlap_cluster(&before, &after).unwrap();
-    let mut reports = healthy_reports(&between);
+    let overlap = planner::vip_change::overlap_cluster(&before, &after).unwrap();
+    let mut reports = healthy_reports(&overlap);
     let database = |former_answers: bool, reports: &mut Reports| {
         for report in reports.values_mut().flatten() {
             match report.name.as_str() {
@@ -95,7 +95,7 @@ fn a_changing_address_is_lost_only_if_the_old_one_fails_too() {
                 _ => {}
             }
         }
-        let seen = ClusterReports { cluster: &after, reports, absent: &BTreeMap::new(), moving: Some(&between) };
+        let seen = ClusterReports { cluster: &after, reports, absent: &BTreeMap::new(), moving: Some(&overlap) };
         let health = health(seen);
         let found = health.capabilities.into_iter().find(|c| c.capability.id() == "database").unwrap();
         (found.state, found.notes.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))
@@ -107,7 +107,7 @@ fn a_changing_address_is_lost_only_if_the_old_one_fails_too() {
 
 /// If firewalls also block VRRP, every host holds the address and reaches itself.
 #[test]
-fn an_address_that_all_hosts_hold_is_lost_if_agents_report_it_blocked() {
+fn a_vip_that_all_hosts_hold_is_lost_if_agents_report_it_blocked() {
     let mut probed = Probed::healthy(Preset::ThreeNode).held("database", &["node1", "node2", "node3"]);
     let several = "vip-several-holders endpoint=database hosts=node1, node2, node3";
     assert!(probed.line().contains(&format!("database Degraded 1/1 {several}")), "{}", probed.line());
@@ -115,13 +115,13 @@ fn an_address_that_all_hosts_hold_is_lost_if_agents_report_it_blocked() {
         let reached = reports.iter_mut().find(|r| r.name == "reached").unwrap();
         reached.readings.insert("shut".to_owned(), "reach-database-3306 reach-platform-80".to_owned());
     }
-    let shut = "endpoint-shut endpoint=database holder=node1, node2, node3 ports=3306";
-    assert!(probed.line().contains(&format!("database Lost -/1 {several} {shut}")), "{}", probed.line());
+    let blocked = "endpoint-shut endpoint=database holder=node1, node2, node3 ports=3306";
+    assert!(probed.line().contains(&format!("database Lost -/1 {several} {blocked}")), "{}", probed.line());
 }
 
 /// An unreachable candidate cannot take over from the holder, even if everything on it works.
 #[test]
-fn a_candidate_behind_a_firewall_does_not_count() {
+fn a_firewalled_vip_candidate_adds_no_failure_tolerance() {
     let mut probed = Probed::healthy(Preset::ThreeNode);
     for host in ["node2", "node3"] {
         let reports = probed.reports.get_mut(&HostName::from(host)).unwrap();
@@ -134,7 +134,7 @@ fn a_candidate_behind_a_firewall_does_not_count() {
 }
 
 #[test]
-fn a_firewall_is_blamed_only_without_another_explanation() {
+fn a_firewall_is_reported_only_if_no_other_cause_is_known() {
     for (answered, connected, impaired, state, code) in [
         (&["node1"][..], false, "", State::Lost, "endpoint-unreached"),
         (&["node1"], true, "", State::Lost, "endpoint-rejects"),

@@ -15,7 +15,7 @@ fn without_etcd(confirmed: bool) -> Probed {
 }
 
 #[test]
-fn a_confirmed_primary_keeps_the_database_degraded_instead_of_lost() {
+fn failsafe_mode_keeps_the_database_degraded_instead_of_lost() {
     assert_eq!(state_of(&without_etcd(false).health(), "database").0, State::Lost);
     let probed = without_etcd(true);
     assert_eq!(state_of(&probed.health(), "database").0, State::Degraded, "{}", probed.line());
@@ -23,7 +23,7 @@ fn a_confirmed_primary_keeps_the_database_degraded_instead_of_lost() {
 }
 
 #[test]
-fn no_member_may_stop_because_the_primary_needs_every_confirmation() {
+fn the_guard_refuses_to_stop_a_member_in_failsafe_mode() {
     assert_eq!(without_etcd(true).guard("replication", "node2"), wire::FAILSAFE);
 }
 

@@ -13,7 +13,7 @@ fn a_quorum_must_not_depend_on_an_impaired_host() {
 }
 
 #[test]
-fn a_warning_about_another_host_counts_too() {
+fn a_peers_network_warning_marks_a_host_as_impaired() {
     for (code, allowed) in [("network-path", &["node1", "node2"][..]), ("network-peer-impaired", &["node2"])] {
         let mut probed = Probed::healthy(Preset::ThreeNode);
         let reports = probed.reports.get_mut(&HostName::from("node1")).unwrap();

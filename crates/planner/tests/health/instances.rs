@@ -69,14 +69,14 @@ fn plan(probed: &Probed, name: &str, selected: &str, in_maintenance: &str) -> Re
 fn each_instance_has_a_state_a_health_and_a_role() {
     use InstanceHealth::{Healthy, Unhealthy};
     let all = listed(&healthy().failing("service/store", "node1").without("node3"), "");
-    let of = |service: &str, host: &str| {
+    let summary = |service: &str, host: &str| {
         let it = all.iter().find(|it| it.service == service && it.host.as_str() == host).unwrap();
         (it.state, it.health, it.role, it.since_ms, it.restarts)
     };
-    assert_eq!(of("web", "node1"), (UnitState::Running, Healthy, None, Some(2), Some(3)));
-    assert_eq!(of("web", "node3"), (UnitState::Unknown, InstanceHealth::Unknown, None, None, None));
-    assert_eq!(of("store", "node1"), (UnitState::Running, Unhealthy, Some(SingletonRole::Active), Some(2), None));
-    assert_eq!(of("store", "node2"), (UnitState::Running, Healthy, Some(SingletonRole::Standby), Some(1), None));
+    assert_eq!(summary("web", "node1"), (UnitState::Running, Healthy, None, Some(2), Some(3)));
+    assert_eq!(summary("web", "node3"), (UnitState::Unknown, InstanceHealth::Unknown, None, None, None));
+    assert_eq!(summary("store", "node1"), (UnitState::Running, Unhealthy, Some(SingletonRole::Active), Some(2), None));
+    assert_eq!(summary("store", "node2"), (UnitState::Running, Healthy, Some(SingletonRole::Standby), Some(1), None));
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn a_standby_reports_that_no_instance_is_active() {
 }
 
 #[test]
-fn a_restart_repairs_first_announces_outages_and_obeys_the_guard() {
+fn restart_plans_put_unhealthy_first_warn_of_outages_and_obey_the_guard() {
     let failing = |service: &str, host| healthy().failing(&format!("service/{service}"), host);
     for (probed, service, selected, in_maintenance, expected) in [
         (healthy(), "web", "", "", "node1 node2 node3"),
@@ -120,17 +120,17 @@ fn a_restart_repairs_first_announces_outages_and_obeys_the_guard() {
     ] {
         let summary = plan(&probed, service, selected, in_maintenance).map(|restart| {
             assert_eq!(planner::check::check(&restart.plan), []);
-            let mut words: Vec<_> = restart.hosts().iter().map(ToString::to_string).collect();
-            words.extend(restart.skipped.iter().map(|(host, _)| format!("-{host}")));
-            words.extend(restart.outage.map(|note| note.code));
-            words.join(" ")
+            let mut fields: Vec<_> = restart.hosts().iter().map(ToString::to_string).collect();
+            fields.extend(restart.skipped.iter().map(|(host, _)| format!("-{host}")));
+            fields.extend(restart.outage.map(|note| note.code));
+            fields.join(" ")
         });
         assert_eq!(summary.unwrap_or_else(|note| note.code), expected, "{service} {selected:?} {in_maintenance:?}");
     }
 }
 
 #[test]
-fn a_step_disturbs_and_awaits_only_its_own_service() {
+fn a_restart_step_disrupts_and_awaits_only_its_own_service() {
     let probed = healthy();
     for service in ["web", "store"] {
         let step = plan(&probed, service, "", "").unwrap().plan.steps.remove(0);
@@ -142,7 +142,7 @@ fn a_step_disturbs_and_awaits_only_its_own_service() {
 }
 
 #[test]
-fn a_failure_is_reworded_and_its_log_cannot_drive_the_terminal() {
+fn restart_failures_are_reworded_and_terminal_escapes_are_sanitized() {
     let failed = Note::new("rollback-nothing").with_note("why", &Note::new("unit-failed").with("log", "\u{1b}[2J"));
     let outer = explain(&Note::new("rollback-stands-in").with("unit", "spare").with_note("why", &failed));
     let inner = outer.inner("why").unwrap();

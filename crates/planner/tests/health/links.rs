@@ -6,14 +6,14 @@ use planner::health::State;
 use crate::health::{Probed, state_of};
 
 fn without_links(hosts: &[&str]) -> Probed {
-    let well = Probed::healthy(Preset::Networks).held("platform", &["node1"]).held("database", &["node1"]);
+    let healthy = Probed::healthy(Preset::Networks).held("platform", &["node1"]).held("database", &["node1"]);
     let connected: Vec<_> = ["node1", "node2", "node3"].into_iter().filter(|host| !hosts.contains(host)).collect();
-    let cut = hosts.iter().fold(well, |probed, host| probed.failing("link/service", host));
+    let cut = hosts.iter().fold(healthy, |probed, host| probed.failing("link/service", host));
     cut.silent("platform", &connected).silent("database", &connected)
 }
 
 #[test]
-fn a_host_without_its_link_is_no_standby_and_no_witness() {
+fn hosts_without_a_service_link_count_as_neither_standby_nor_client() {
     let health = without_links(&["node2", "node3"]).health();
     for capability in ["ingress", "database"] {
         assert_eq!(state_of(&health, capability), (State::Degraded, String::new()), "{capability}");
@@ -30,27 +30,27 @@ fn the_guard_keeps_the_last_host_with_a_link() {
 
 #[test]
 fn a_host_that_may_have_the_only_working_link_is_not_safe_to_stop() {
-    let doubt = |probed: Probed, host: &str| probed.noted("link/service", host, wire::code::LINK_UNCONFIRMED);
-    let unlocated = doubt(doubt(without_links(&["node3"]), "node1"), "node2");
+    let unconfirmed = |probed: Probed, host: &str| probed.noted("link/service", host, wire::code::LINK_UNCONFIRMED);
+    let ambiguous = unconfirmed(unconfirmed(without_links(&["node3"]), "node1"), "node2");
     for (probed, host, is_safe) in [
         (&without_links(&["node3"]), "node2", true),
-        (&unlocated, "node1", false),
-        (&unlocated, "node2", false),
-        (&unlocated, "node3", true),
+        (&ambiguous, "node1", false),
+        (&ambiguous, "node2", false),
+        (&ambiguous, "node3", true),
     ] {
         assert_eq!(planner::guard::refuse_outage(probed.seen(), &[host.into()]).is_ok(), is_safe, "{host}");
     }
 }
 
 #[test]
-fn two_silent_link_failures_leave_no_tolerance_and_are_not_blamed_on_a_firewall() {
+fn unconfirmed_links_leave_no_tolerance_and_are_not_reported_as_a_firewall() {
     let hosts = ["node1", "node2", "node3"];
-    let doubt = |probed: Probed, host: &str| probed.noted("link/service", host, wire::code::LINK_UNCONFIRMED);
-    let unlocated = || hosts.into_iter().fold(without_links(&[]), doubt);
+    let unconfirmed = |probed: Probed, host: &str| probed.noted("link/service", host, wire::code::LINK_UNCONFIRMED);
+    let ambiguous = || hosts.into_iter().fold(without_links(&[]), unconfirmed);
     // Hosts that miss each other's advertisements all hold the address.
-    let line = unlocated().held("platform", &hosts).line();
+    let line = ambiguous().held("platform", &hosts).line();
     assert!(line.contains("ingress Degraded 0/") && line.contains("coordination Healthy 1/1"), "{line}");
-    for (probed, cause) in [(unlocated(), "endpoint-link"), (without_links(&[]), "endpoint-unreached")] {
+    for (probed, cause) in [(ambiguous(), "endpoint-link"), (without_links(&[]), "endpoint-unreached")] {
         assert_eq!(state_of(&probed.silent("database", &["node1"]).health(), "database").1, cause);
     }
 }

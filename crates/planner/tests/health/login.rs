@@ -30,7 +30,7 @@ fn of(file: &str) -> Probed {
     Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() }
 }
 
-/// node1 has the virtual IP. The login's result on each host: `.` works, `u` is unsteady, `r` has a starting replica,
+/// node1 has the virtual IP. The login's result on each host: `.` works, `u` is unstable, `r` has a starting replica,
 /// `f` failed, `d` is down, `n` is not installed, `s` is stale.
 fn logins(results: &str) -> Probed {
     let host = |probed: Probed, (result, host): (char, &str)| {
@@ -49,7 +49,7 @@ fn logins(results: &str) -> Probed {
 }
 
 #[test]
-fn the_platform_works_while_the_host_with_the_virtual_ip_logs_in() {
+fn the_platform_is_up_while_the_vip_holders_login_probe_passes() {
     for (results, state, wait) in [
         ("...", State::Healthy, PlatformWait::Normal),
         ("uuu", State::Degraded, PlatformWait::Normal),
@@ -88,7 +88,7 @@ fn a_platform_that_is_down_or_missing_blocks_no_repair() {
 }
 
 #[test]
-fn the_last_host_that_logs_in_is_not_stopped() {
+fn the_guard_protects_the_last_host_with_a_working_login() {
     let refusal = planner::guard::refuse_outage(logins(".dd").seen(), &["node1".into()]).unwrap_err();
     assert_eq!(refusal.args["capabilities"], "platform");
 }

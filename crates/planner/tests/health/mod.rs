@@ -46,7 +46,7 @@ impl Probed {
         self
     }
 
-    /// A component that does not work on a host.
+    /// Fails a component's probes on a host.
     fn failing(mut self, component: &str, host: &str) -> Self {
         let reports = self.reports.get_mut(&HostName::from(host)).unwrap();
         for report in reports.iter_mut().filter(|r| r.component == component) {
@@ -67,11 +67,11 @@ impl Probed {
         self
     }
 
-    /// Fails the probes of an endpoint's address on all hosts except those in `but`.
-    fn silent(mut self, endpoint: &str, but: &[&str]) -> Self {
+    /// Fails the probes of an endpoint's address on all hosts except those in `except`.
+    fn silent(mut self, endpoint: &str, except: &[&str]) -> Self {
         for (host, reports) in &mut self.reports {
             for report in reports.iter_mut().filter(|r| r.name.starts_with(&format!("reach-{endpoint}-"))) {
-                report.ok = but.contains(&host.as_str());
+                report.ok = except.contains(&host.as_str());
             }
         }
         self

@@ -74,7 +74,7 @@ fn an_accepted_outage_does_not_block_the_maintenance_of_other_hosts() {
 }
 
 #[test]
-fn only_the_roles_of_what_goes_down_may_stay_on_the_host() {
+fn an_outage_strands_only_the_roles_of_the_lost_capabilities() {
     let roles = ["etcd", "writer", "vip-database", "service-solo"];
     let (three, single) = (with_solo(), Probed::healthy(Preset::Single));
     let partial = outage(&three, "node3");

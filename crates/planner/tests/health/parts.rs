@@ -77,7 +77,7 @@ fn the_last_galera_member_serves_and_is_guarded() {
 }
 
 #[test]
-fn a_dead_host_is_no_finding_on_the_other_hosts() {
+fn a_dead_host_does_not_degrade_the_other_hosts() {
     let health = galera_size(Probed::healthy(Preset::ThreeNode).without("node3"), 2).health();
     assert_eq!(health.hosts.iter().map(|h| h.state).collect::<Vec<_>>(), [State::Healthy, State::Healthy, State::Lost]);
     assert_eq!(galera_size(Probed::healthy(Preset::ThreeNode), 2).health().state, State::Degraded);
@@ -114,10 +114,10 @@ fn a_refusal_lists_everything_that_depends_on_the_lost_quorum() {
 
 #[test]
 fn a_stopped_watchdog_degrades_its_host_and_nothing_else() {
-    let (well, stopped) =
+    let (healthy, stopped) =
         (Probed::healthy(Preset::ThreeNode), Probed::healthy(Preset::ThreeNode).failing("watchdog", "node2"));
     let health = stopped.health();
-    assert_eq!((health.state, &health.capabilities), (State::Degraded, &well.health().capabilities));
+    assert_eq!((health.state, &health.capabilities), (State::Degraded, &healthy.health().capabilities));
     assert!(health.settled(&stopped.cluster), "no run waits for it");
     for component in ["agent", "galera", "vip", "gateway"] {
         assert_eq!(stopped.guard(component, "node1"), "go on", "{component}");

@@ -22,21 +22,21 @@ fn with_minio(hosts: &[&str]) -> (Health, Health) {
 }
 
 #[test]
-fn the_margin_falls_to_that_of_the_pods_and_the_state_stays() {
+fn pod_placement_lowers_the_margin_but_not_the_state() {
     let (before, after) = with_minio(&["node1", "node1", "node2", "node3"]);
     assert_eq!(after.state, before.state);
-    for (was, now) in before.capabilities.iter().zip(&after.capabilities) {
-        if now.capability == Capability::Artifacts {
-            assert_eq!((was.margin, now.margin, now.full_margin), (Some(1), Some(0), Some(0)));
-            assert!(now.parts.iter().all(|part| part.margin == Some(0)), "{now:?}");
+    for (old, new) in before.capabilities.iter().zip(&after.capabilities) {
+        if new.capability == Capability::Artifacts {
+            assert_eq!((old.margin, new.margin, new.full_margin), (Some(1), Some(0), Some(0)));
+            assert!(new.parts.iter().all(|part| part.margin == Some(0)), "{new:?}");
         } else {
-            assert_eq!(was, now);
+            assert_eq!(old, new);
         }
     }
 }
 
 #[test]
-fn a_lost_quorum_degrades_the_cluster() {
+fn a_lost_minio_quorum_degrades_the_cluster() {
     let (_, after) = with_minio(&["node2", "node3"]);
     assert_eq!((after.state, after.remarks[0].code.as_str()), (State::Degraded, "placement-no-quorum"));
 }

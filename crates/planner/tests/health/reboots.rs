@@ -15,12 +15,12 @@ fn health_with(faults: &str) -> Health {
 ";
     let cluster = model::parse(&file).unwrap();
     let mut probed = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
-    let mut owed = Vec::new();
+    let mut pending = Vec::new();
     for fault in faults.split_whitespace() {
         probed = match (fault, fault.split(['@', ':', '?']).collect::<Vec<_>>().as_slice()) {
             ("split", _) => probed.held("platform", &["node1", "node2"]),
             ("owes", _) => {
-                owed.push(Note::new("host-older"));
+                pending.push(Note::new("host-older"));
                 probed
             }
             (_, ["behind", host]) => {
@@ -36,7 +36,7 @@ fn health_with(faults: &str) -> Health {
             _ => probed.without(fault.strip_prefix('-').unwrap()),
         };
     }
-    probed.health().with_pending_changes(owed)
+    probed.health().with_pending_changes(pending)
 }
 
 fn worse(before: &str, now: &str) -> Vec<String> {
@@ -73,7 +73,7 @@ fn faults_from_before_the_reboot_are_not_waited_for() {
 }
 
 #[test]
-fn everything_that_the_reboot_made_worse_is_waited_for() {
+fn regressions_after_a_reboot_are_waited_for() {
     for (before, now, expected) in [
         ("", "-node1", "node1"),
         ("", "-node2", "node2"),

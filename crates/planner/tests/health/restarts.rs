@@ -7,9 +7,9 @@ fn the_guard_protects_every_working_capability() {
     let three = || Probed::healthy(Preset::ThreeNode);
     let two_balancers = || three().failing("balancer", "node2").failing("balancer", "node3");
     let cases: &[(&str, Probed, (&str, &str), &str)] = &[
-        ("all well", three(), ("etcd", "node1"), "go on"),
-        ("all well", three(), ("galera", "node1"), "go on"),
-        ("all well", three(), ("vip", "node1"), "go on"),
+        ("healthy", three(), ("etcd", "node1"), "go on"),
+        ("healthy", three(), ("galera", "node1"), "go on"),
+        ("healthy", three(), ("vip", "node1"), "go on"),
         (
             "a host away",
             three().without("node3"),
@@ -75,39 +75,39 @@ fn probing_only_the_relevant_hosts_gives_the_same_decision() {
         include_str!("../../../../examples/rainbond-5.1-split.yaml"),
         include_str!("../../../../examples/cloudpods-5.yaml"),
     ];
-    let (mut spared, mut refused) = (0, 0);
+    let (mut skipped, mut refused) = (0, 0);
     for cluster in examples.map(|text| model::parse(text).unwrap()) {
-        let all_well = healthy_reports(&cluster);
+        let healthy = healthy_reports(&cluster);
         for component in components::all() {
             let Some(host) = component.hosts(&cluster).first().map(|host| &host.name) else { continue };
-            let asked = hosts_to_probe(&cluster, &[component.id()], host);
-            spared += cluster.hosts.len() - asked.len();
+            let relevant = hosts_to_probe(&cluster, &[component.id()], host);
+            skipped += cluster.hosts.len() - relevant.len();
             for absent_host in &cluster.hosts {
-                let evaluate = |heard: &dyn Fn(&HostName) -> bool| {
-                    let mut reports = all_well.clone();
-                    reports.retain(|name, _| *name != absent_host.name && heard(name));
+                let evaluate = |is_probed: &dyn Fn(&HostName) -> bool| {
+                    let mut reports = healthy.clone();
+                    reports.retain(|name, _| *name != absent_host.name && is_probed(name));
                     let seen =
                         ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
                     (guard(seen, component.id(), host), inconclusive_probes(seen, component.id(), host))
                 };
-                let by_all = evaluate(&|_| true);
+                let full_result = evaluate(&|_| true);
                 assert_eq!(
-                    evaluate(&|name| asked.contains(name)),
-                    by_all,
+                    evaluate(&|name| relevant.contains(name)),
+                    full_result,
                     "{} without {}",
                     component.id(),
                     absent_host.name
                 );
-                refused += usize::from(by_all.0.is_err());
+                refused += usize::from(full_result.0.is_err());
             }
         }
     }
-    assert!(spared > 0 && refused > 0, "{spared} {refused}");
+    assert!(skipped > 0 && refused > 0, "{skipped} {refused}");
 }
 
 /// A new replica gets the data only after the primary's agent knows of it.
 #[test]
-fn a_primarys_agent_does_not_wait_for_replicas_that_wait_for_it() {
+fn the_primarys_agent_may_restart_before_new_replicas_have_joined() {
     let replicated = || {
         let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
         let reports = healthy_reports(&cluster);
@@ -155,14 +155,15 @@ fn no_restart_relies_on_a_host_in_maintenance() {
 fn one_missed_probe_does_not_prove_a_quorum_lost() {
     for component in ["etcd", "galera"] {
         let two = || Probed::healthy(Preset::ThreeNode).without("node3");
-        let doubted = |probed: &Probed| inconclusive_probes(probed.seen(), component, &"node1".into()).is_some();
-        assert!(!doubted(&Probed::healthy(Preset::ThreeNode)) && !doubted(&two()));
-        assert!(doubted(&two().failing(component, "node2")) && doubted(&two().without("node2")));
+        let is_inconclusive =
+            |probed: &Probed| inconclusive_probes(probed.seen(), component, &"node1".into()).is_some();
+        assert!(!is_inconclusive(&Probed::healthy(Preset::ThreeNode)) && !is_inconclusive(&two()));
+        assert!(is_inconclusive(&two().failing(component, "node2")) && is_inconclusive(&two().without("node2")));
         // The probes of stopped members fail immediately.
         let mut down = two().failing(component, "node1").failing(component, "node2");
-        assert!(!doubted(&down));
+        assert!(!is_inconclusive(&down));
         down.reports.values_mut().flatten().for_each(|report| report.took_ms = 1000);
-        assert!(doubted(&down));
+        assert!(is_inconclusive(&down));
     }
 }
 

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn storage_that_no_host_can_write_is_lost_however_many_mount_it() {
+fn storage_is_lost_only_if_all_mounts_fail() {
     let text = include_str!("../../../../examples/rainbond-5.1-split.yaml");
     let cluster = model::parse(&text.replace("{ replicas: 2 }", "{}\n    mounts: [{ path: /grdata }]")).unwrap();
     let hosts: Vec<_> = cluster.hosts.iter().map(|host| host.name.to_string()).collect();
@@ -46,9 +46,9 @@ fn a_stale_brick_cannot_substitute_for_another() {
     assert_eq!(
         evaluate(probed(&one).without("storage2")).0,
         State::Lost,
-        "the arbiter knows what the one that is left lacks"
+        "the arbiter knows that the remaining brick is stale"
     );
     let both = [("manage1", "storage1 storage2")];
-    assert_eq!(probed(&both).guard("etcd", "manage2"), "go on", "a split-brain holds up nothing else");
+    assert_eq!(probed(&both).guard("etcd", "manage2"), "go on", "a split-brain blocks nothing else");
     assert_eq!(evaluate(probed(&both)), (State::Degraded, Some(0), [false, false], [false, true]));
 }

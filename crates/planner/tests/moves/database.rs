@@ -20,11 +20,11 @@ pub enum State {
     Stopped,
     /// Stopped by the hosts' own recovery.
     Held,
-    /// It serves by itself.
+    /// Serves as a standalone server.
     Alone,
     /// Started, and without a group or a primary yet.
     Waiting,
-    /// It has discarded its data, and receives a copy from another server.
+    /// Has discarded its data, and receives a state transfer (SST) from another server.
     Joining,
     Member,
     /// Its group has lost its quorum.
@@ -37,7 +37,7 @@ pub struct Server {
     pub state: State,
     /// The number of writes, if it has the application's schema.
     pub writes: Option<usize>,
-    /// Its data are those of a group or of a replicated database.
+    /// Its data belongs to a Galera cluster or a replicated database.
     pub formed: bool,
     pub given_up: bool,
     /// The members of its last primary component, as it has saved them.
@@ -66,7 +66,7 @@ pub struct Database {
     pub servers: BTreeMap<HostName, Server>,
     /// Galera's primary component.
     pub group: BTreeSet<HostName>,
-    /// The last primary of a replicated database, as etcd has it.
+    /// The last primary of a replicated database, as recorded in etcd.
     pub record: Option<HostName>,
     pub acknowledged: usize,
 }
@@ -96,13 +96,12 @@ impl Database {
         }
     }
 
-    /// `orderly`: it leaves its group gracefully.
-    pub fn stop(&mut self, host: &HostName, orderly: bool) {
+    pub fn stop(&mut self, host: &HostName, graceful: bool) {
         let server = self.server(host);
         // The flag of a replicated database belongs to the agent, and outlasts the server.
-        server.flag &= server.mode == Mode::Replicated && orderly;
+        server.flag &= server.mode == Mode::Replicated && graceful;
         server.state = State::Stopped;
-        self.leave(host, orderly);
+        self.leave(host, graceful);
     }
 
     /// Creates the application's schema through this server.
@@ -118,15 +117,15 @@ impl Database {
         Ok(())
     }
 
-    /// Advances the simulation. `coordinated`: etcd has its quorum.
-    pub fn tick(&mut self, coordinated: bool) {
+    /// Advances the simulation.
+    pub fn tick(&mut self, has_etcd_quorum: bool) {
         let donor = self.hosts_in(State::Member).first().map(|host| self.servers[host].writes);
         if let Some((joiner, writes)) = self.hosts_in(State::Joining).first().zip(donor) {
             let server = self.server(joiner);
             (server.state, server.writes, server.formed, server.given_up) = (State::Member, writes, true, false);
         }
         self.gather();
-        self.replicate(coordinated);
+        self.replicate(has_etcd_quorum);
         self.write();
     }
 

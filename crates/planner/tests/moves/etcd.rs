@@ -43,7 +43,7 @@ pub struct Machine {
 #[derive(Clone, Debug, Default)]
 pub struct World {
     pub machines: BTreeMap<HostName, Machine>,
-    /// Each with the list of members that it was bootstrapped with.
+    /// For each cluster: the member list that it was bootstrapped with, and its current members.
     pub clusters: Vec<(String, Vec<Peer>)>,
     /// The clusters that have accepted a write. There must be at most one.
     pub formed: BTreeSet<usize>,
@@ -55,8 +55,8 @@ pub type Refused = Result<(), String>;
 
 impl World {
     pub fn alive(&self, cluster: usize, peer: &Peer) -> bool {
-        let here = |m: &Machine| !m.off && m.running && m.data == Some(Data { cluster, id: peer.id });
-        self.machines.values().any(here)
+        let hosts_peer = |m: &Machine| !m.off && m.running && m.data == Some(Data { cluster, id: peer.id });
+        self.machines.values().any(hosts_peer)
     }
 
     pub fn quorum(&self, cluster: usize) -> bool {
@@ -75,7 +75,7 @@ impl World {
         (machine.running, machine.flag) = (false, None);
     }
 
-    /// `members`: those of its configuration file.
+    /// `members` is the initial cluster from the host's configuration file.
     pub fn start(&mut self, host: &HostName, url: &str, members: &str) -> Refused {
         let machine = self.machines.get_mut(host).unwrap();
         let flag = machine.flag.take();
@@ -89,11 +89,11 @@ impl World {
             (None, None) => return Err("it has no data, and nobody has let it in".to_owned()),
             (None, Some(flag)) if flag.contains("CLUSTER_STATE=new") => self.bootstrap(host, url, members),
             (None, Some(_)) => {
-                let there = |(number, (_, peers)): (usize, &(String, Vec<Peer>))| {
+                let find_peer = |(number, (_, peers)): (usize, &(String, Vec<Peer>))| {
                     let peer = peers.iter().find(|p| p.url == url && p.name.is_empty())?;
                     Some(Data { cluster: number, id: peer.id })
                 };
-                self.clusters.iter().enumerate().find_map(there).ok_or("no cluster expects it")?
+                self.clusters.iter().enumerate().find_map(find_peer).ok_or("no cluster expects it")?
             }
         };
         let (machine, peers) = (self.machines.get_mut(host).unwrap(), &mut self.clusters[data.cluster].1);
@@ -126,20 +126,20 @@ impl World {
         });
         let peer = self.clusters[cluster].1.iter().find(|p| p.url == url);
         let peer = peer.unwrap_or_else(|| panic!("{host} founds a cluster of which it is no member"));
-        let again = self.formed.contains(&cluster) && peer.started;
-        assert!(!again, "the vote of {host} came back without the log that it had acknowledged");
+        let lost_its_log = self.formed.contains(&cluster) && peer.started;
+        assert!(!lost_its_log, "the vote of {host} came back without the log that it had acknowledged");
         Data { cluster, id: peer.id }
     }
 
-    /// Applies a membership change through any of the hosts in `through`.
-    pub fn change(&mut self, member: &HostName, through: &[HostName], change: &EtcdChange) -> Refused {
-        let cluster = through.iter().find_map(|host| self.answers(host)).ok_or("no quorum answers")?;
+    /// Applies a membership change through any host in `endpoints`.
+    pub fn change(&mut self, member: &HostName, endpoints: &[HostName], change: &EtcdChange) -> Refused {
+        let cluster = endpoints.iter().find_map(|host| self.answers(host)).ok_or("no quorum answers")?;
         match change {
             EtcdChange::Join { peer_url, .. } => self.join(cluster, member, peer_url)?,
             EtcdChange::Vote => {
                 let ready = |p: &Peer| p.name == member.as_str() && self.alive(cluster, p);
-                let place = self.clusters[cluster].1.iter().position(ready).ok_or("the learner has not caught up")?;
-                self.clusters[cluster].1[place].learner = false;
+                let index = self.clusters[cluster].1.iter().position(ready).ok_or("the learner has not caught up")?;
+                self.clusters[cluster].1[index].learner = false;
             }
             EtcdChange::Leave { peer_url } => {
                 let leaves = |p: &&Peer| if p.name.is_empty() { p.url == *peer_url } else { p.name == member.as_str() };
@@ -161,9 +161,14 @@ impl World {
     }
 
     fn join(&mut self, cluster: usize, member: &HostName, url: &str) -> Refused {
-        let me = |p: &&Peer| p.name == member.as_str() || p.url == url;
-        let former: Vec<u64> =
-            self.clusters[cluster].1.iter().filter(me).filter(|p| !p.name.is_empty()).map(|p| p.id).collect();
+        let is_same_member = |p: &&Peer| p.name == member.as_str() || p.url == url;
+        let former: Vec<u64> = self.clusters[cluster]
+            .1
+            .iter()
+            .filter(is_same_member)
+            .filter(|p| !p.name.is_empty())
+            .map(|p| p.id)
+            .collect();
         former.into_iter().try_for_each(|id| self.remove(cluster, id))?;
         if !self.clusters[cluster].1.iter().any(|p| p.url == url) {
             let peers = &self.clusters[cluster].1;
@@ -183,8 +188,8 @@ impl World {
     }
 
     fn remove(&mut self, cluster: usize, id: u64) -> Refused {
-        let left: Vec<&Peer> = self.clusters[cluster].1.iter().filter(|p| p.id != id && !p.learner).collect();
-        if left.iter().filter(|p| self.alive(cluster, p)).count() * 2 <= left.len() {
+        let remaining: Vec<&Peer> = self.clusters[cluster].1.iter().filter(|p| p.id != id && !p.learner).collect();
+        if remaining.iter().filter(|p| self.alive(cluster, p)).count() * 2 <= remaining.len() {
             return Err("the members that are left would have no quorum".to_owned());
         }
         self.clusters[cluster].1.retain(|p| p.id != id);

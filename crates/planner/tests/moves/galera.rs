@@ -13,18 +13,18 @@ const UUID: &str = "e7a0a1f0-0000-11ef-8000-000000000001";
 impl Database {
     pub fn position(&self, host: &HostName) -> GaleraPosition {
         let server = self.servers.get(host).cloned().unwrap_or_default();
-        let of_group = server.mode == Mode::Galera;
-        let known = of_group && server.formed && !server.given_up;
+        let is_galera = server.mode == Mode::Galera;
+        let has_position = is_galera && server.formed && !server.given_up;
         let waits = matches!(server.state, State::Waiting | State::Joining);
         GaleraPosition {
             running: server.runs(),
             unit_active: server.runs() || waits,
-            primary: of_group && server.state == State::Member,
-            uuid: known.then(|| UUID.to_owned()),
-            seqno: (known && !waits).then(|| i64::try_from(server.writes.unwrap_or_default()).unwrap()),
+            primary: is_galera && server.state == State::Member,
+            uuid: has_position.then(|| UUID.to_owned()),
+            seqno: (has_position && !waits).then(|| i64::try_from(server.writes.unwrap_or_default()).unwrap()),
             given_up: server.given_up,
             initialised: true,
-            formed: of_group && server.formed,
+            formed: is_galera && server.formed,
             foreign_schemas: server.schemas(),
             waiting_ms: if waits && server.lasting { 60_000 } else { 0 },
             ..GaleraPosition::default()
@@ -56,20 +56,20 @@ impl Database {
         self.group = view;
     }
 
-    pub fn leave(&mut self, host: &HostName, orderly: bool) {
+    pub fn leave(&mut self, host: &HostName, graceful: bool) {
         let size = self.group.len();
         if !self.group.remove(host) {
             return;
         }
-        if orderly {
+        if graceful {
             self.server(host).view = None;
         }
-        let left = std::mem::take(&mut self.group);
-        let has_data = left.iter().any(|host| self.servers[host].state == State::Member);
-        if has_data && (orderly || left.len() * 2 > size) {
-            return self.install(left);
+        let remaining = std::mem::take(&mut self.group);
+        let has_data = remaining.iter().any(|host| self.servers[host].state == State::Member);
+        if has_data && (graceful || remaining.len() * 2 > size) {
+            return self.install(remaining);
         }
-        for host in &left {
+        for host in &remaining {
             let server = self.server(host);
             server.state = if server.state == State::Member { State::Outside } else { State::Waiting };
         }
@@ -105,9 +105,9 @@ impl Database {
     }
 
     /// Runs one round of the recovery daemon on each of these hosts, with the real decision logic.
-    pub fn recover(&mut self, watching: &[HostName], members: &[String]) {
-        for host in watching {
-            let reports: BTreeMap<_, _> = watching.iter().map(|host| (host.to_string(), self.report(host))).collect();
+    pub fn recover(&mut self, hosts: &[HostName], members: &[String]) {
+        for host in hosts {
+            let reports: BTreeMap<_, _> = hosts.iter().map(|host| (host.to_string(), self.report(host))).collect();
             match galera::decide(host.as_str(), members, &reports, false) {
                 RecoveryAction::Nothing | RecoveryAction::Report(_) => {}
                 RecoveryAction::Hold => {

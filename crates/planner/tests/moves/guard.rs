@@ -29,8 +29,8 @@ impl Guard {
     pub fn learn(&mut self, parts: &[Part]) {
         let is_unit = |resource: &&Resource| matches!(resource, Resource::Unit { .. });
         let units = |part: &Part| part.resources.iter().filter(is_unit).map(Resource::key).collect();
-        let of = |part: &Part| ((part.component.id(), part.host.clone()), units(part));
-        self.units = parts.iter().filter(|part| !part.once).map(of).collect();
+        let entry = |part: &Part| ((part.component.id(), part.host.clone()), units(part));
+        self.units = parts.iter().filter(|part| !part.once).map(entry).collect();
     }
 }
 
@@ -51,12 +51,12 @@ impl Site {
     }
 
     fn probe(&self, host: &HostName, Probe { component, name, .. }: Probe) -> ProbeReport {
-        let made = |key: &String| self.world.machines[host].made.contains_key(key);
+        let exists = |key: &String| self.world.machines[host].made.contains_key(key);
         // Some probes belong to no component, and count in no rule.
-        let ok = components::by_leaf(&component).is_none_or(|of| match of.data_unit() {
+        let ok = components::by_leaf(&component).is_none_or(|definition| match definition.data_unit() {
             Some(UNIT) => self.world.answers(host).is_some(),
             Some(_) => self.database.serves(host),
-            None => self.guard.units[&(of.id(), host.clone())].iter().all(made),
+            None => self.guard.units[&(definition.id(), host.clone())].iter().all(exists),
         });
         ProbeReport { component, name, ok, note: None, readings: BTreeMap::new(), took_ms: 1 }
     }

@@ -75,12 +75,12 @@ impl Site {
                 differs("owes", "restart", "")
             }
             (_, None) => Difference::Missing,
-            (Resource::Package { newest: true, .. }, Some(made)) if *made != self.offered.to_string() => {
-                differs("version", made, &self.offered.to_string())
+            (Resource::Package { newest: true, .. }, Some(stored)) if *stored != self.offered.to_string() => {
+                differs("version", stored, &self.offered.to_string())
             }
             (Resource::Package { .. }, Some(_)) => Difference::None,
-            (_, Some(made)) if *made == content(resource) => Difference::None,
-            (_, Some(made)) => differs("content", made, &content(resource)),
+            (_, Some(stored)) if *stored == content(resource) => Difference::None,
+            (_, Some(stored)) => differs("content", stored, &content(resource)),
         };
         Comparison { key, difference, drift: false }
     }
@@ -97,9 +97,9 @@ impl Site {
             }
             Resource::Unit { name, active: false, .. } if name == UNIT => self.world.stop(host),
             Resource::Unit { name, .. } if name == UNIT => {
-                let made = &self.world.machines[host].made;
+                let created = &self.world.machines[host].made;
                 let value = |name: &str| {
-                    let text = made.get(ENVIRONMENT).map_or("", String::as_str);
+                    let text = created.get(ENVIRONMENT).map_or("", String::as_str);
                     text.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('=')).unwrap_or_default().to_owned()
                 };
                 let (url, members) = (value("ETCD_INITIAL_ADVERTISE_PEER_URLS"), value("ETCD_INITIAL_CLUSTER"));
@@ -111,18 +111,18 @@ impl Site {
                 }
             }
             Resource::EtcdMember { member, through, change, .. } => {
-                let at = |address: &std::net::SocketAddr| {
+                let host_at = |address: &std::net::SocketAddr| {
                     cluster.hosts.iter().find(|h| h.address == address.ip()).map(|h| h.name.clone())
                 };
-                let through: Vec<_> = through.iter().filter_map(at).collect();
-                return self.world.change(&HostName::from(member.as_str()), &through, change);
+                let endpoints: Vec<_> = through.iter().filter_map(host_at).collect();
+                return self.world.change(&HostName::from(member.as_str()), &endpoints, change);
             }
             _ => {}
         }
         if !resource.is_action() {
             let package = matches!(resource, Resource::Package { .. }).then(|| self.offered.to_string());
-            let made = &mut self.world.machines.get_mut(host).unwrap().made;
-            made.insert(resource.key(), package.unwrap_or_else(|| content(resource)));
+            let created = &mut self.world.machines.get_mut(host).unwrap().made;
+            created.insert(resource.key(), package.unwrap_or_else(|| content(resource)));
         }
         Ok(())
     }
@@ -133,9 +133,9 @@ impl Site {
         let before = machine.made.get(&resource.key()).cloned();
         let change = |before| Change { aspect: "content".to_owned(), before, after: content(resource) };
         let changes: Vec<_> = before.map(change).into_iter().collect();
-        for touch in resource.triggered_by(&changes).iter().filter(|touch| touch.effect == UnitEffect::Restart) {
-            machine.restart_pending |= touch.unit == UNIT;
-            if touch.unit == server::UNIT {
+        for trigger in resource.triggered_by(&changes).iter().filter(|trigger| trigger.effect == UnitEffect::Restart) {
+            machine.restart_pending |= trigger.unit == UNIT;
+            if trigger.unit == server::UNIT {
                 self.database.server(host).restart_pending = true;
             }
         }
@@ -167,8 +167,8 @@ impl Site {
                 server.agent_restart_pending = false;
                 // The agent of a replicated database stops a server that it has not started.
                 if server.mode == Mode::Replicated && server.state == State::Alone {
-                    let mut there = self.world.machines.values().filter(|machine| !machine.off);
-                    let ready = server.writes.is_none() || there.all(|machine| machine.came_up.contains(UNIT));
+                    let mut powered_on = self.world.machines.values().filter(|machine| !machine.off);
+                    let ready = server.writes.is_none() || powered_on.all(|machine| machine.came_up.contains(UNIT));
                     assert!(ready, "the only database stops before etcd has grown:\n{}", self.log.join("\n"));
                     database.stop(host, true);
                 }

@@ -40,7 +40,7 @@ fn first_plan(hosts: usize) -> Plan {
 fn each_host_adds_the_same_number_of_steps_and_dependencies() {
     let size = |plan: Plan| [plan.steps.len(), plan.steps.iter().map(|step| step.needs.len()).sum()];
     let [ten, eleven, thousand] = [10, 11, 1000].map(|hosts| size(first_plan(hosts)));
-    assert_eq!(thousand, [0, 1].map(|at| ten[at] + 990 * (eleven[at] - ten[at])));
+    assert_eq!(thousand, [0, 1].map(|index| ten[index] + 990 * (eleven[index] - ten[index])));
 }
 
 #[test]

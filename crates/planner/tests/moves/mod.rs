@@ -56,7 +56,7 @@ fn file(kind: Kind, hosts: &[u8]) -> String {
 /// The names of etcd's voting members.
 fn voters(site: &Site) -> Vec<String> {
     let cluster = *site.world.formed.first().unwrap();
-    assert!(site.world.quorum(cluster), "it works");
+    assert!(site.world.quorum(cluster), "etcd has its quorum");
     let peers = &site.world.clusters[cluster].1;
     let mut names: Vec<_> = peers.iter().filter(|p| !p.learner).map(|p| p.name.clone()).collect();
     assert_eq!(names.len(), peers.len(), "no learner remains: {peers:?}");
@@ -99,23 +99,24 @@ fn converge_to(mut site: Site, kind: Kind, (text, hosts): (&str, &[u8]), faults:
 }
 
 /// A power loss of each host and a kill of the CLI, at the moments of a run. With `QUORATE_PROOF` at every moment, and
-/// otherwise at one in `few`, starting at the seed.
-fn faults(moments: usize, hosts: usize, few: usize) -> impl Iterator<Item = Fault> {
+/// otherwise at every `stride`th, starting at the seed.
+fn faults(moments: usize, hosts: usize, stride: usize) -> impl Iterator<Item = Fault> {
     let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<usize>().ok());
-    let step = if std::env::var_os("QUORATE_PROOF").is_some() { 1 } else { few };
+    let step = if std::env::var_os("QUORATE_PROOF").is_some() { 1 } else { stride };
     let first = 1 + number("QUORATE_SEED").unwrap_or_default() % step;
-    let at = move |moment| (0..hosts).map(move |host| Fault::Host(host, moment)).chain([Fault::Operator(moment)]);
-    (first..=moments).step_by(step).flat_map(at)
+    let faults_at =
+        move |moment| (0..hosts).map(move |host| Fault::Host(host, moment)).chain([Fault::Operator(moment)]);
+    (first..=moments).step_by(step).flat_map(faults_at)
 }
 
 /// Injects faults into the first run of each of these stages.
-fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, few: usize) {
+fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, stride: usize) {
     for stage in stages {
-        let whole = next(site.clone(), kind, stage, &[]);
-        for fault in faults(whole.longest, STAGES[stage].len(), few) {
+        let faultless = next(site.clone(), kind, stage, &[]);
+        for fault in faults(faultless.longest, STAGES[stage].len(), stride) {
             next(site.clone(), kind, stage, &[fault]);
         }
-        site = whole;
+        site = faultless;
     }
 }
 
@@ -167,7 +168,7 @@ fn three(kind: Kind, faulty_components: &'static [&'static str]) -> Site {
 const SUCCEEDED: &[u8] = &[2, 3, 4];
 const WITH_DATA: &[&str] = &["etcd", "galera", "replication"];
 
-/// Every moment of one host's removal, whatever the seed.
+/// Faults at every moment of one host's removal, regardless of the seed.
 fn removal_faults(hosts: usize) -> impl Iterator<Item = Fault> {
     (1..=MOVES)
         .flat_map(move |moment| (0..hosts).map(move |host| Fault::Host(host, moment)).chain([Fault::Operator(moment)]))
@@ -219,9 +220,13 @@ fn names_never_resolve_to_an_unassigned_address_despite_any_single_fault() {
             let site = moves(&site, &[fault]);
             assert_eq!(site.dangling_names, 0, "{}", site.log.join("\n"));
         }
-        let mut hasty = site;
-        hasty.at_once = true;
-        assert_ne!(moves(&hasty, &[]).dangling_names, 0, "{kind:?}: without the time between one would");
+        let mut without_overlap = site;
+        without_overlap.at_once = true;
+        assert_ne!(
+            moves(&without_overlap, &[]).dangling_names,
+            0,
+            "{kind:?}: without the overlap, a name would dangle"
+        );
     }
 }
 

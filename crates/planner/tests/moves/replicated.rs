@@ -32,11 +32,11 @@ impl Database {
     }
 
     pub fn replicate(&mut self, coordinated: bool) {
-        let of = |state| {
+        let hosts_in = |state| {
             let replicated = |host: &HostName| self.servers[host].mode == Mode::Replicated;
             self.hosts_in(state).into_iter().filter(replicated).collect::<Vec<_>>()
         };
-        let (members, waiting) = (of(State::Member), of(State::Waiting));
+        let (members, waiting) = (hosts_in(State::Member), hosts_in(State::Waiting));
         if !coordinated {
             return members.iter().for_each(|host| self.server(host).state = State::Waiting);
         }
@@ -45,8 +45,8 @@ impl Database {
                 self.record = Some(successor.clone());
             }
             // An agent does not touch data that does not belong to the replicated database.
-            let ours = |host: &&HostName| self.servers[*host].formed || self.servers[*host].writes.is_none();
-            if let Some(host) = waiting.iter().find(ours) {
+            let may_overwrite = |host: &&HostName| self.servers[*host].formed || self.servers[*host].writes.is_none();
+            if let Some(host) = waiting.iter().find(may_overwrite) {
                 self.begin_copy(host);
             }
             return;

@@ -74,8 +74,8 @@ impl Site {
                 self.former = None;
                 return;
             }
-            let away = plan.absent.keys();
-            self.log.push(format!("run {round}: {} steps, refused {refused:?}, away {away:?}", plan.steps.len()));
+            let absent = plan.absent.keys();
+            self.log.push(format!("run {round}: {} steps, refused {refused:?}, away {absent:?}", plan.steps.len()));
             if refused.is_empty() {
                 let before = self.applied.replace((text.to_owned(), vec![])).filter(|(before, _)| before != text);
                 let before = before.map(|(before, _)| model::parse(&before).unwrap());
@@ -93,8 +93,8 @@ impl Site {
         panic!("not as the file says after {ROUNDS} runs:\n{}\n{:#?}", self.log.join("\n"), self.database);
     }
 
-    /// The plan that takes the hosts of `cluster` to `towards`, and the refusals of the file of `cluster`.
-    pub fn plan(&mut self, cluster: &Cluster, towards: &Cluster) -> (Plan, Vec<String>) {
+    /// The plan that takes the hosts of `cluster` to `target`, and the refusals of the file of `cluster`.
+    pub fn plan(&mut self, cluster: &Cluster, target: &Cluster) -> (Plan, Vec<String>) {
         let reached = cluster.hosts.iter().filter(|h| !self.world.machines[&h.name].off);
         let facts: BTreeMap<_, _> =
             components::memoized(cluster, || reached.map(|h| (h.name.clone(), self.facts(cluster, h))).collect());
@@ -102,24 +102,24 @@ impl Site {
         let absent = absent.map(|h| (h.name.clone(), wire::Note::new("ssh-timeout"))).collect();
         let refused = refusals(cluster, &facts, None, &Selection::default());
         let supply = if self.offered > 0 { desired::Supply::Newest } else { desired::Supply::Packages };
-        let parts = desired::parts(towards, &facts, None, supply);
+        let parts = desired::parts(target, &facts, None, supply);
         self.guard.learn(&parts);
         let wanted = desired::per_host(&parts);
         let observed =
             wanted.iter().map(|(host, list)| (host.clone(), list.iter().map(|r| self.compare(host, r)).collect()));
         let observed = observed.collect();
         let seen = Comparisons { facts: &facts, observed: &observed, absent: &absent, recover_with: None, supply };
-        let plan = plan(towards, seen);
+        let plan = plan(target, seen);
         assert_eq!(check::check(&plan), []);
         (plan, refused.iter().map(|f| f.note.to_string()).collect())
     }
 
     /// A changing virtual IP first serves at both addresses, and then the names follow. `None` if the run ended early.
     fn run(&mut self, cluster: &Cluster, mut plan: Plan) -> Option<()> {
-        if let Some(between) = self.former.clone().filter(|_| !self.at_once) {
-            let to_both = select(self.plan(cluster, &between).0, &overlap_steps(&between));
+        if let Some(overlap) = self.former.clone().filter(|_| !self.at_once) {
+            let to_both = select(self.plan(cluster, &overlap).0, &overlap_steps(&overlap));
             self.execute(cluster, &to_both)?.then_some(())?;
-            let names = select(self.plan(cluster, cluster).0, &redirect_steps(&between));
+            let names = select(self.plan(cluster, cluster).0, &redirect_steps(&overlap));
             self.execute(cluster, &names)?;
             plan = self.plan(cluster, cluster).0;
         }
@@ -131,16 +131,17 @@ impl Site {
     /// Counts the moments at which a host resolves the database's name to an address that no host is configured to
     /// hold.
     fn count_dangling_names(&mut self) {
-        let Some(between) = &self.former else { return };
+        let Some(overlap) = &self.former else { return };
         let has = |machine: &crate::moves::etcd::Machine, keys: &[&str], address: &str| {
             machine.made.iter().any(|(key, made)| keys.iter().any(|k| key.contains(k)) && made.contains(address))
         };
-        let there = || self.world.machines.iter().filter(|(host, _)| !self.powered_off.contains(host)).map(|(_, m)| m);
+        let never_off =
+            || self.world.machines.iter().filter(|(host, _)| !self.powered_off.contains(host)).map(|(_, m)| m);
         let is_dangling = |address: String| {
-            there().any(|machine| has(machine, &["/etc/hosts"], &address))
+            never_off().any(|machine| has(machine, &["/etc/hosts"], &address))
                 && !self.world.machines.values().any(|m| has(m, &["keepalived.conf", "agent.json"], &address))
         };
-        self.dangling_names += usize::from(between.vips().map(|(_, vip)| vip.address.to_string()).any(is_dangling));
+        self.dangling_names += usize::from(overlap.vips().map(|(_, vip)| vip.address.to_string()).any(is_dangling));
     }
 
     fn power_on(&mut self) {
@@ -168,17 +169,17 @@ impl Site {
     /// Simulates the minutes between two runs, in which the hosts recover by themselves.
     fn wait(&mut self, cluster: &Cluster) {
         let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.to_string()).collect();
-        let watching = self.world.machines.iter().filter(|(_, m)| !m.off && m.made.contains_key(RECOVERY));
-        let watching: Vec<_> = watching.map(|(host, _)| host.clone()).filter(|_| self.coordinated()).collect();
+        let recovering = self.world.machines.iter().filter(|(_, m)| !m.off && m.made.contains_key(RECOVERY));
+        let recovering: Vec<_> = recovering.map(|(host, _)| host.clone()).filter(|_| self.coordinated()).collect();
         for _ in 0..members.len() + 2 {
             self.tick(SETTLE_TICKS);
             self.database.servers.values_mut().for_each(|server| server.lasting = true);
-            self.database.recover(&watching, &members);
+            self.database.recover(&recovering, &members);
         }
         self.tick(SETTLE_TICKS);
     }
 
-    /// A new machine under an old name.
+    /// Replaces a host with a blank machine of the same name.
     pub fn wipe(&mut self, host: &str) {
         let host = HostName::from(host);
         self.database.stop(&host, false);
@@ -194,7 +195,11 @@ impl Site {
             self.fault = None;
             self.power_on();
             self.wait(&cluster);
-            assert!(self.remove_hosts(&cluster, leaving).is_some(), "it cannot be ended:\n{}", self.log.join("\n"));
+            assert!(
+                self.remove_hosts(&cluster, leaving).is_some(),
+                "the removal cannot be completed:\n{}",
+                self.log.join("\n")
+            );
         }
         self.applied.iter_mut().for_each(|(_, left)| left.extend(leaving.iter().map(|name| (*name).to_owned())));
     }
@@ -244,8 +249,8 @@ impl Site {
         self.longest = self.longest.max(self.moment);
         match self.fault {
             Some(Fault::Operator(moment)) if moment == self.moment => return None,
-            Some(Fault::Host(place, moment)) if moment == self.moment => {
-                let powered_off = cluster.hosts[place % cluster.hosts.len()].name.clone();
+            Some(Fault::Host(index, moment)) if moment == self.moment => {
+                let powered_off = cluster.hosts[index % cluster.hosts.len()].name.clone();
                 self.log.push(format!("  {powered_off} loses its power before {before}"));
                 self.guard.outdated = true;
                 self.powered_off.push(powered_off.clone());
@@ -261,18 +266,18 @@ impl Site {
 
     /// Whether every step completed. `None` if the CLI was killed.
     fn execute(&mut self, cluster: &Cluster, plan: &Plan) -> Option<bool> {
-        let (mut open, mut awaited): (Vec<&Step>, Vec<&Step>) = (plan.steps.iter().collect(), vec![]);
+        let (mut pending, mut awaited): (Vec<&Step>, Vec<&Step>) = (plan.steps.iter().collect(), vec![]);
         let (mut done, mut failed) = (BTreeSet::new(), BTreeSet::new());
         loop {
-            let before = (open.len(), awaited.len());
-            for step in std::mem::take(&mut open) {
+            let before = (pending.len(), awaited.len());
+            for step in std::mem::take(&mut pending) {
                 if step.blocked.is_some() || step.needs.iter().any(|n| failed.contains(n)) {
                     failed.insert(step.id.clone());
                 } else if !step.needs.iter().all(|n| done.contains(n))
                     || (step.disturbs
                         && (awaited.iter().any(|other| other.disturbs) || !self.guard_allows(cluster, step)))
                 {
-                    open.push(step);
+                    pending.push(step);
                 } else {
                     match self.act(cluster, step)? {
                         Ok(()) => awaited.push(step),
@@ -291,13 +296,13 @@ impl Site {
                 Some(_) => self.database.serves(&step.host),
                 None => true,
             };
-            let (well, waiting): (Vec<_>, Vec<_>) = awaited.into_iter().partition(works);
-            for step in well {
+            let (healthy, waiting): (Vec<_>, Vec<_>) = awaited.into_iter().partition(works);
+            for step in healthy {
                 self.world.machines.get_mut(&step.host).unwrap().came_up.extend(unit(step));
                 done.insert(step.id.clone());
             }
             awaited = waiting;
-            if (open.len(), awaited.len()) == before {
+            if (pending.len(), awaited.len()) == before {
                 return Some(done.len() == plan.steps.len());
             }
         }

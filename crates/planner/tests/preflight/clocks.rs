@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn clocks() {
+fn clock_skew_is_reported_by_severity() {
     let cluster = cluster();
     let facts = healthy_facts(&cluster);
     let found = |clocks: [i64; 3]| {
@@ -45,6 +45,6 @@ fn managed_clocks_are_corrected_except_for_the_time_sources() {
         ["Error - preflight-sources-apart apart=28800000 clocks=node1 -28800000 ms"]
     );
     assert_eq!(found([-YEAR_MS, 0, 0])[1], "Error node1 preflight-clock-behind seconds=31536000");
-    let outvoted = |clocks| planner::preflight::operator_clock_errors(&cluster, &ahead(clocks)).len();
-    assert_eq!([outvoted([-YEAR_MS; 3]), outvoted([0, YEAR_MS, YEAR_MS])], [2, 0]);
+    let operator_errors = |clocks| planner::preflight::operator_clock_errors(&cluster, &ahead(clocks)).len();
+    assert_eq!([operator_errors([-YEAR_MS; 3]), operator_errors([0, YEAR_MS, YEAR_MS])], [2, 0]);
 }

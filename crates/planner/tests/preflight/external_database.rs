@@ -4,14 +4,14 @@ use super::*;
 
 type Answered = Result<Box<ExternalFacts>, ExternalError>;
 
-/// The findings, and the refusals for a deployed cluster, after `wrong` has changed what these hosts observe.
-fn check_external(hosts: &[&str], wrong: impl Fn(&mut Answered)) -> (Vec<String>, Vec<String>) {
+/// The findings, and the refusals for a deployed cluster, after `mutate` has changed these hosts' facts.
+fn check_external(hosts: &[&str], mutate: impl Fn(&mut Answered)) -> (Vec<String>, Vec<String>) {
     let cluster = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
     let mut facts = healthy_facts(&cluster);
     for host in hosts {
         let query = components::external_query(&cluster, cluster.host(&HostName::from(*host)).unwrap()).unwrap();
-        let Some(Fact::External(seen)) = at(&mut facts, host).answers.get_mut(&query.key()) else { panic!("no look") };
-        wrong(seen);
+        let Some(Fact::External(seen)) = at(&mut facts, host).answers.get_mut(&query.key()) else { panic!("no fact") };
+        mutate(seen);
     }
     let found = preflight(&cluster, &facts, &BTreeMap::new(), &BTreeMap::new());
     let refusals = external_refusals(&cluster, &facts, true);
@@ -34,7 +34,7 @@ fn a_valid_external_database_has_no_findings() {
 }
 
 #[test]
-fn what_can_be_wrong_with_an_external_database() {
+fn each_external_database_problem_has_its_own_finding() {
     type Case = (&'static str, fn(&mut ExternalFacts), &'static [&'static str]);
     let cases: &[Case] = &[
         (
@@ -112,8 +112,8 @@ fn what_can_be_wrong_with_an_external_database() {
             ],
         ),
     ];
-    for (case, wrong, expected) in cases {
-        let (found, refusals) = check_external(&ALL, |seen| wrong(seen.as_mut().unwrap()));
+    for (case, mutate, expected) in cases {
+        let (found, refusals) = check_external(&ALL, |seen| mutate(seen.as_mut().unwrap()));
         assert_eq!(found, *expected, "{case}");
         assert_eq!(refusals, Vec::<String>::new(), "{case}: no reason to leave a cluster unrepaired");
     }
@@ -121,14 +121,14 @@ fn what_can_be_wrong_with_an_external_database() {
 
 #[test]
 fn an_external_database_is_checked_from_each_host() {
-    let far = |us| check_external(&["node2"], move |seen| seen.as_mut().unwrap().round_trip_us = us).0;
-    assert_eq!(far(5_000), Vec::<String>::new());
+    let with_latency = |us| check_external(&["node2"], move |seen| seen.as_mut().unwrap().round_trip_us = us).0;
+    assert_eq!(with_latency(5_000), Vec::<String>::new());
     assert_eq!(
-        far(7_250),
+        with_latency(7_250),
         ["Warning node2 preflight-external-distant database=mysql.example.com:3306 limit=5 took=7.3 user=rainbond"]
     );
     assert_eq!(
-        far(31_000),
+        with_latency(31_000),
         ["Error node2 preflight-external-far database=mysql.example.com:3306 limit=20 took=31.0 user=rainbond"]
     );
     let errors: [(ExternalError, &str, usize); 4] = [

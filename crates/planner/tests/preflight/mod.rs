@@ -103,11 +103,11 @@ fn line(finding: &Finding) -> String {
 
 type FactsByHost = BTreeMap<HostName, Facts>;
 
-/// The findings, one per line, after `wrong` has changed the facts of healthy hosts.
-fn found(wrong: &dyn Fn(&mut FactsByHost)) -> Vec<String> {
+/// The findings, one per line, after `mutate` has changed the facts of healthy hosts.
+fn found(mutate: &dyn Fn(&mut FactsByHost)) -> Vec<String> {
     let cluster = cluster();
     let mut facts = healthy_facts(&cluster);
-    wrong(&mut facts);
+    mutate(&mut facts);
     let clocks = facts.keys().map(|h| (h.clone(), 0)).collect();
     preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect()
 }
@@ -126,12 +126,12 @@ fn at<'f>(facts: &'f mut FactsByHost, host: &str) -> &'f mut Facts {
 }
 
 #[test]
-fn sound_hosts_have_no_findings() {
+fn healthy_hosts_have_no_findings() {
     assert_eq!(found(&|_| ()), Vec::<String>::new());
 }
 
 #[test]
-fn each_thing_that_can_be_wrong() {
+fn each_host_problem_has_its_own_finding() {
     type Case = (&'static str, fn(&mut FactsByHost), &'static [&'static str]);
     let cases: &[Case] = &[
         ("no root", |f| at(f, "node2").root = false, &["Error node2 preflight-not-root user=root"]),
@@ -186,8 +186,8 @@ fn each_thing_that_can_be_wrong() {
         (
             "data that a newer server has opened",
             |f| {
-                let noted = FactQuery::File("/var/lib/mysql/mariadb_upgrade_info".into()).key();
-                at(f, "node2").answers.insert(noted, Fact::File(Some("11.8.9-MariaDB".to_owned())));
+                let version_file = FactQuery::File("/var/lib/mysql/mariadb_upgrade_info".into()).key();
+                at(f, "node2").answers.insert(version_file, Fact::File(Some("11.8.9-MariaDB".to_owned())));
             },
             &["Error node2 preflight-data-newer now=1:10.11.19-0+deb12u1 package=mariadb-server was=11.8.9-MariaDB"],
         ),
@@ -380,8 +380,8 @@ fn each_thing_that_can_be_wrong() {
             ],
         ),
     ];
-    for (case, wrong, expected) in cases {
-        assert_eq!(found(wrong), *expected, "{case}");
+    for (case, mutate, expected) in cases {
+        assert_eq!(found(mutate), *expected, "{case}");
     }
 }
 
@@ -409,7 +409,7 @@ fn a_mariadb_release_with_a_known_bug_is_warned_of() {
 }
 
 #[test]
-fn a_firewall_that_quorate_may_open_is_no_obstacle() {
+fn a_managed_firewall_is_an_error_only_if_quorate_cannot_open_it() {
     let mut cluster = cluster();
     cluster.firewall = model::Firewall::Managed;
     let mut facts = healthy_facts(&cluster);
@@ -453,7 +453,7 @@ fn a_running_cluster_does_not_conflict_with_itself() {
 }
 
 #[test]
-fn an_answer_may_come_from_any_candidate_that_is_ours() {
+fn a_vip_reply_is_no_conflict_if_a_candidate_belongs_to_the_cluster() {
     let replaced = |facts: &mut FactsByHost| {
         at(facts, "node3").cluster = Some("demo".to_owned());
         let mac = Some("52:54:00:00:00:02".to_owned());
@@ -479,27 +479,27 @@ fn all_findings_are_reported_in_order_of_severity() {
 #[test]
 fn one_host_probes_each_virtual_ip_and_one_listens_for_vrrp() {
     let cluster = cluster();
-    let each = || ["firewall", "disk:/var/lib/etcd/quorate", "disk:/var/lib/mysql"].map(str::to_owned).to_vec();
+    let expected = || ["firewall", "disk:/var/lib/etcd/quorate", "disk:/var/lib/mysql"].map(str::to_owned).to_vec();
     let network = |query: &FactQuery| matches!(query, FactQuery::Answers(_) | FactQuery::Vrids);
     let keys = |n: usize| -> Vec<String> {
         queries(&cluster, &cluster.hosts[n]).iter().filter(|l| network(l)).map(FactQuery::key).collect()
     };
     assert_eq!(keys(0), ["answers:10.88.0.100", "answers:10.88.0.101", "vrids"]);
     assert_eq!(keys(1), Vec::<String>::new());
-    let room = |n: usize| {
-        let room = |query: &FactQuery| matches!(query, FactQuery::Firewall(_) | FactQuery::Disk(_));
-        queries(&cluster, &cluster.hosts[n]).iter().filter(|l| room(l)).map(FactQuery::key).collect::<Vec<_>>()
+    let local_keys = |n: usize| {
+        let is_local = |query: &FactQuery| matches!(query, FactQuery::Firewall(_) | FactQuery::Disk(_));
+        queries(&cluster, &cluster.hosts[n]).iter().filter(|l| is_local(l)).map(FactQuery::key).collect::<Vec<_>>()
     };
-    assert_eq!((room(0), room(1)), (each(), each()));
+    assert_eq!((local_keys(0), local_keys(1)), (expected(), expected()));
     let five = model::parse(model::preset(Preset::FiveNode)).unwrap();
-    let asked =
+    let probe_count =
         five.hosts.iter().flat_map(|h| queries(&five, h)).filter(|l| matches!(l, FactQuery::Answers(_))).count();
-    assert_eq!(asked, five.vips().count());
+    assert_eq!(probe_count, five.vips().count());
     assert_eq!(five.hosts.iter().filter(|h| queries(&five, h).contains(&FactQuery::Vrids)).count(), 1);
 }
 
 #[test]
-fn only_hosts_that_keep_data_need_much() {
+fn disk_and_memory_minimums_apply_only_to_stateful_hosts() {
     let five = model::parse(model::preset(Preset::FiveNode)).unwrap();
     let mut facts = healthy_facts(&five);
     for facts in facts.values_mut() {
@@ -510,8 +510,8 @@ fn only_hosts_that_keep_data_need_much() {
     let members = [five.etcd_members(), five.database_members()].concat();
     for host in &five.hosts {
         let count = findings.iter().filter(|f| f.host.as_ref() == Some(&host.name)).count();
-        let keeps = members.iter().any(|m| m.name == host.name);
-        assert_eq!(count, if keeps { 2 } else { 0 }, "{}", host.name);
+        let is_stateful = members.iter().any(|m| m.name == host.name);
+        assert_eq!(count, if is_stateful { 2 } else { 0 }, "{}", host.name);
     }
 }
 
@@ -535,7 +535,7 @@ fn foreign_data_and_port_conflicts_block_a_replicated_database() {
 }
 
 #[test]
-fn backups_that_would_be_lost_with_their_host_are_warned_of() {
+fn a_local_missing_or_temporary_backup_directory_is_a_warning() {
     let backup = |path: &str| format!("    galera: {{}}\n    backup: {{ to: {{ directory: {{ path: {path} }} }} }}\n#");
     let found = |path: &str, exists: bool, own_disk: bool| -> Vec<String> {
         let example = include_str!("../../../../examples/three-node.yaml");

@@ -26,7 +26,7 @@ pub(super) fn queries(view: ClusterFacts<'_>, _host: &Host) -> Vec<FactQuery> {
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
     let (name, pair) = (name(view.cluster)?, view.cluster.with_role(Role::Bootstrap));
     let primary = pair.first()?;
-    let wrong = |host: &Host| {
+    let problem = |host: &Host| {
         let found = view.fact(&host.name, &query(name))?.as_ref().ok();
         let found = found.and_then(|text| text.split_whitespace().next()?.parse::<IpAddr>().ok());
         let note = match found {
@@ -40,5 +40,5 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
         };
         Some(Some((host.name.clone(), note.with("name", name).with("address", primary.address))))
     };
-    Check::of("name", reachable_hosts(view).filter_map(wrong))
+    Check::of("name", reachable_hosts(view).filter_map(problem))
 }

@@ -29,7 +29,7 @@ pub struct Check {
     pub impairment: Option<Impairment>,
 }
 
-/// How a check divides the hosts that provide a capability, of which one is enough.
+/// The hosts that failed and passed a check of a capability. One working host is enough to provide it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Impairment {
     pub capability: Capability,
@@ -60,9 +60,9 @@ impl Impairment {
 impl Check {
     /// Builds a check from each item's problem, which is `None` for a healthy item. Returns `None` if there are no
     /// items.
-    pub fn of(check: &'static str, things: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
-        let things: Vec<_> = things.into_iter().collect();
-        let (total, notes): (_, Vec<_>) = (things.len(), things.into_iter().flatten().collect());
+    pub fn of(check: &'static str, items: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
+        let items: Vec<_> = items.into_iter().collect();
+        let (total, notes): (_, Vec<_>) = (items.len(), items.into_iter().flatten().collect());
         (total > 0).then(|| Self {
             check,
             healthy: total - notes.len(),
@@ -101,8 +101,8 @@ pub(super) fn has_path(view: ClusterFacts<'_>, host: &Host, path: &str) -> bool 
 }
 
 /// Runs a command with a three-second timeout, so that a hung platform does not block `status`.
-pub(super) fn run(words: &[&str]) -> Query<Output> {
-    query::printed(["timeout", "3"].iter().chain(words).map(|word| (*word).to_owned()).collect(), None)
+pub(super) fn run(args: &[&str]) -> Query<Output> {
+    query::printed(["timeout", "3"].iter().chain(args).map(|arg| (*arg).to_owned()).collect(), None)
 }
 
 /// The note for a failed command, with its error output.
@@ -123,22 +123,22 @@ pub(super) fn sanitize(text: &str) -> String {
 /// The host of a URL, or of an address with or without a port.
 pub(super) fn host_of(url: &str) -> &str {
     let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
-    let place = rest.split('/').next().unwrap_or(rest);
-    match place.strip_prefix('[') {
+    let authority = rest.split('/').next().unwrap_or(rest);
+    match authority.strip_prefix('[') {
         Some(inside) => inside.split(']').next().unwrap_or(inside),
-        None if place.matches(':').count() > 1 => place,
-        None => place.split(':').next().unwrap_or(place),
+        None if authority.matches(':').count() > 1 => authority,
+        None => authority.split(':').next().unwrap_or(authority),
     }
 }
 
 /// The cluster host that a URL points to.
 pub(super) fn cluster_host<'c>(cluster: &'c Cluster, url: &str) -> Option<&'c Host> {
-    let named = host_of(url);
-    let address = named.parse().ok();
+    let name = host_of(url);
+    let address = name.parse().ok();
     cluster.hosts.iter().find(|host| {
         let by_address =
             address.is_some_and(|address| host.address == address || host.external_address == Some(address));
-        by_address || named == host.name.as_str() || named == format!("{}.{}", host.name, cluster.name)
+        by_address || name == host.name.as_str() || name == format!("{}.{}", host.name, cluster.name)
     })
 }
 
@@ -153,7 +153,7 @@ pub(super) fn with_host(url: &str, host: &str) -> String {
     if url.contains("://") { url.replacen(&in_url(host_of(url)), &in_url(host), 1) } else { host.to_owned() }
 }
 
-/// The client addresses of the managers and of the gateways.
+/// The client addresses of the control hosts and of the gateways.
 pub(super) fn endpoints(cluster: &Cluster) -> (Option<String>, Option<String>) {
     let address = |name| cluster.endpoint(name).map(|endpoint| addresses::address(cluster, endpoint));
     (address(model::CONTROL).or_else(|| address(model::PLATFORM)), address(model::PLATFORM))
@@ -164,7 +164,7 @@ mod impairment_tests {
     use super::*;
 
     #[test]
-    fn a_host_that_failed_the_check_does_not_stand_in_for_others() {
+    fn a_host_that_failed_the_check_adds_no_failure_tolerance() {
         let hosts = |names: &str| names.split_whitespace().map(HostName::from).collect::<Vec<_>>();
         for (failed, passed, stopped, in_maintenance, margin, refused) in [
             ("", "a b", "a b", "", None, false),
@@ -175,7 +175,7 @@ mod impairment_tests {
             ("a b", "", "a", "", Some(0), false),
         ] {
             let it = Impairment { capability: Capability::Workloads, failed: hosts(failed), passed: hosts(passed) };
-            assert_eq!(it.limit().map(|(most, _)| most), margin, "{it:?}");
+            assert_eq!(it.limit().map(|(limit, _)| limit), margin, "{it:?}");
             assert_eq!(it.refusal(&hosts(stopped), &hosts(in_maintenance)).is_some(), refused, "{it:?} {stopped}");
         }
     }

@@ -29,7 +29,7 @@ pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
 }
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
-    let of = |host: &Host| {
+    let parse = |host: &Host| {
         Some(match view.fact(&host.name, &query())? {
             Ok(text) => Some(rows(view.cluster, &host.name, text))
                 .filter(|rows| !rows.is_empty())
@@ -37,7 +37,7 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
             Err(message) => Err((host.name.clone(), command_error("grctl cluster", message))),
         })
     };
-    let (tables, failures): (Vec<_>, Vec<_>) = reachable_hosts(view).filter_map(of).partition(Result::is_ok);
+    let (tables, failures): (Vec<_>, Vec<_>) = reachable_hosts(view).filter_map(parse).partition(Result::is_ok);
     let table = tables.into_iter().flatten().next().unwrap_or_default();
     Check::of("grctl", table.into_iter().chain(failures.into_iter().map(Result::err)))
 }
@@ -55,11 +55,11 @@ fn rows(cluster: &Cluster, queried: &HostName, text: &str) -> Vec<Option<(HostNa
                 Some((!["running", "running(unschedulable)"].contains(&status)).then_some((host, note)))
             }
             [service, count, ref message @ ..] => {
-                let whole =
+                let is_healthy =
                     count.split_once('/').map_or(count != "unavailable" && count != "unhealthy", |(up, all)| up == all);
                 let detail = sanitize(&format!("{count} {}", message.join("|")));
                 let note = Note::new("platform-grctl-service").with("service", sanitize(service)).with("said", detail);
-                Some((!whole || !message.concat().is_empty()).then(|| (queried.clone(), note)))
+                Some((!is_healthy || !message.concat().is_empty()).then(|| (queried.clone(), note)))
             }
             _ => None,
         }

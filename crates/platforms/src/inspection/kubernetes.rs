@@ -97,13 +97,18 @@ fn web_service_query(cluster: &Cluster) -> Option<Query<Output>> {
 }
 
 pub(super) fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    // Quorate's own Kubernetes has its probes.
+    // Quorate's own Kubernetes is covered by its components' probes.
     if on_our_kubernetes(cluster) {
         let web = web_service_query(cluster).map(|web| is_manager(host).then(|| web.into()));
         return web.unwrap_or_else(|| Some(exists(&console_marker()))).into_iter().collect();
     }
-    let brings = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
-    KUBECONFIGS.iter().chain(&KUBECTL).filter(|_| brings && is_manager(host)).map(|path| exists(path)).collect()
+    let has_own_kubernetes = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
+    KUBECONFIGS
+        .iter()
+        .chain(&KUBECTL)
+        .filter(|_| has_own_kubernetes && is_manager(host))
+        .map(|path| exists(path))
+        .collect()
 }
 
 pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
@@ -114,12 +119,12 @@ pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
 }
 
 /// An API request that uses the host's own kubectl and kubeconfig.
-pub(super) fn get(view: ClusterFacts<'_>, host: &Host, what: &str) -> Option<Query<Output>> {
+pub(super) fn get(view: ClusterFacts<'_>, host: &Host, api_path: &str) -> Option<Query<Output>> {
     let first = |paths: &[&'static str]| match view.cluster.kubernetes {
         Some(_) => is_manager(host).then_some(paths[0]),
         None => paths.iter().copied().find(|path| has_path(view, host, path)),
     };
-    Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&KUBECONFIGS)?, "get", "--raw", what]))
+    Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&KUBECONFIGS)?, "get", "--raw", api_path]))
 }
 
 fn query(view: ClusterFacts<'_>, host: &Host) -> Option<Query<Output>> {
@@ -158,19 +163,19 @@ pub(super) fn check_api(view: ClusterFacts<'_>) -> Option<Check> {
     else {
         return not_queried();
     };
-    // A refusal may be due to the host's own kubeconfig, and other probes detect a closed port.
-    let silent = check.healthy == 0 && check.notes.iter().all(|(_, note)| note.code == API_UNRESPONSIVE);
-    Some(Check { outage: silent.then(|| (Capability::Control, Note::new("platform-api-down"))), ..check })
+    // An API error may be due to the host's own kubeconfig, and other probes detect a closed port.
+    let is_unresponsive = check.healthy == 0 && check.notes.iter().all(|(_, note)| note.code == API_UNRESPONSIVE);
+    Some(Check { outage: is_unresponsive.then(|| (Capability::Control, Note::new("platform-api-down"))), ..check })
 }
 
 pub(super) fn check_nodes(view: ClusterFacts<'_>) -> Option<Check> {
     let nodes = node_lists(view).find_map(|(_, list)| list.ok())?;
-    let wrong = |host: &Host| {
+    let problem = |host: &Host| {
         let note = match nodes.items.iter().find(|node| node.is(host)) {
             Some(node) => node.unready(),
             None => nodes.metadata.r#continue.is_empty().then(|| Note::new("platform-node-missing")),
         };
         Some((host.name.clone(), note?))
     };
-    Check::of("nodes", view.cluster.hosts.iter().filter(|host| is_node(view.cluster, host)).map(wrong))
+    Check::of("nodes", view.cluster.hosts.iter().filter(|host| is_node(view.cluster, host)).map(problem))
 }

@@ -38,7 +38,7 @@ pub fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 
 /// The second round of queries, based on all hosts' answers to the first.
 pub fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    let asked = [
+    let builders = [
         kubernetes::queries,
         grctl::queries,
         single_host::queries,
@@ -46,7 +46,7 @@ pub fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
         bootstrap::queries,
         coredns::queries,
     ];
-    asked.iter().flat_map(|queries| queries(view, host)).collect()
+    builders.iter().flat_map(|queries| queries(view, host)).collect()
 }
 
 /// Evaluates the answers to both rounds.

@@ -23,7 +23,7 @@ fn platform_pages(cluster: &Cluster) -> Vec<Page> {
         return vec![];
     }
     let (managers, gateways) = endpoints(cluster);
-    let at = |address: Option<String>, scheme: &str, port: &str| {
+    let root_page = |address: Option<String>, scheme: &str, port: &str| {
         let page =
             |address| Page { url: format!("{scheme}://{}{port}/", in_url(address)), host: None, body_prefix: "" };
         address.map(page).into_iter().collect()
@@ -40,7 +40,9 @@ fn platform_pages(cluster: &Cluster) -> Vec<Page> {
             managers.map(|address| Page { url: url(address), host: None, body_prefix: "{" }).into_iter().collect()
         }
         // DCE's node ports are not known in advance.
-        Some(PlatformKind::Dce) => at(gateways.filter(|_| cluster.endpoint(dce::INSIGHT).is_some()), "https", ""),
+        Some(PlatformKind::Dce) => {
+            root_page(gateways.filter(|_| cluster.endpoint(dce::INSIGHT).is_some()), "https", "")
+        }
         // In 5.1, the console runs on the first manager, and the grctl check covers it.
         Some(PlatformKind::Rainbond) if !grctl::is_used(cluster) => rainbond_pages(cluster, gateways),
         Some(PlatformKind::Rancher) if cluster.kubernetes.is_some() => {
@@ -60,10 +62,12 @@ fn rainbond_pages(cluster: &Cluster, gateways: Option<String>) -> Vec<Page> {
     let page =
         |port, path, body_prefix| Page { url: format!("http://{address}:{port}{path}"), host: None, body_prefix };
     // An external load balancer forwards only the endpoint's ports.
-    let reaches =
+    let forwards_port =
         |it: &Endpoint| !matches!(it.kind, EndpointKind::External { .. }) || it.ports.contains(&REGION_HEALTH_PORT);
-    let region =
-        cluster.endpoint(model::PLATFORM).is_some_and(reaches).then(|| page(REGION_HEALTH_PORT, "/healthz", "ok"));
+    let region = cluster
+        .endpoint(model::PLATFORM)
+        .is_some_and(forwards_port)
+        .then(|| page(REGION_HEALTH_PORT, "/healthz", "ok"));
     [page(RAINBOND_CONSOLE_PORT, "/console/config/info", "{")].into_iter().chain(region).collect()
 }
 
@@ -73,17 +77,17 @@ fn source_pages(cluster: &Cluster) -> Vec<Page> {
         return vec![];
     };
     let Some([images, charts, files, _]) = model::bootstrap_ports(&endpoint.ports) else { return vec![] };
-    let three = |(at, host): (String, Option<HostName>)| {
+    let pages = |(address, host): (String, Option<HostName>)| {
         [
-            format!("https://{at}:{images}/v2/"),
-            format!("http://{at}:{charts}/health"),
-            format!("http://{at}:{files}/minio/health/live"),
+            format!("https://{address}:{images}/v2/"),
+            format!("http://{address}:{charts}/health"),
+            format!("http://{address}:{files}/minio/health/live"),
         ]
         .map(|url| Page { url, host: host.clone(), body_prefix: "" })
     };
-    let each =
+    let hosts =
         cluster.with_role(Role::Bootstrap).into_iter().map(|host| (in_url(host.address), Some(host.name.clone())));
-    each.chain([(addresses::known_as(cluster, endpoint), None)]).flat_map(three).collect()
+    hosts.chain([(addresses::known_as(cluster, endpoint), None)]).flat_map(pages).collect()
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
@@ -99,7 +103,7 @@ pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
 
 fn check_pages(view: ClusterFacts<'_>, id: &'static str, pages: Vec<Page>) -> Option<Check> {
     let checker = &checking_host(view)?.name;
-    let wrong = |Page { url, host, body_prefix }| {
+    let problem = |Page { url, host, body_prefix }| {
         let answer = view.fact(checker, &query::page(url.clone()))?;
         let note = match answer {
             // A 401 shows that the server is reachable.
@@ -110,13 +114,13 @@ fn check_pages(view: ClusterFacts<'_>, id: &'static str, pages: Vec<Page>) -> Op
         };
         Some(Some((host.unwrap_or_else(|| checker.clone()), note.with("url", url))))
     };
-    Check::of(id, pages.into_iter().filter_map(wrong))
+    Check::of(id, pages.into_iter().filter_map(problem))
 }
 
 pub(super) fn check(view: ClusterFacts<'_>, installed: bool) -> Option<Check> {
     // Rancher leaves no file on the host, but its response identifies it.
-    let answers = |check: &Check| check.healthy > 0 && is_platform(view.cluster, PlatformKind::Rancher);
-    check_pages(view, "pages", platform_pages(view.cluster)).filter(|check| installed || answers(check))
+    let is_rancher_up = |check: &Check| check.healthy > 0 && is_platform(view.cluster, PlatformKind::Rancher);
+    check_pages(view, "pages", platform_pages(view.cluster)).filter(|check| installed || is_rancher_up(check))
 }
 
 pub(super) fn check_bootstrap(view: ClusterFacts<'_>) -> Option<Check> {

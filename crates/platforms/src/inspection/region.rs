@@ -38,23 +38,23 @@ pub fn listing(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Optio
     })
 }
 
-/// The records that point to a single host. Regions of other clusters name none of these hosts, and are skipped.
+/// The records that point to a single host. Regions of other clusters point to other hosts, and are skipped.
 pub fn single_host_regions(cluster: &Cluster, listed: &Rows) -> Vec<SingleHostRegion> {
     let (managers, gateways) = endpoints(cluster);
-    let of = |row: &Vec<String>| {
+    let parse_row = |row: &Vec<String>| {
         let (region, values) = row.split_first()?;
         let (mut host, mut changes) = (None, Vec::new());
-        for ((column, value), instead) in COLUMNS.into_iter().zip(values).zip([&managers, &managers, &gateways]) {
-            let (Some(to), Some(instead)) = (cluster_host(cluster, value), instead) else { continue };
+        for ((column, value), replacement) in COLUMNS.into_iter().zip(values).zip([&managers, &managers, &gateways]) {
+            let (Some(target), Some(replacement)) = (cluster_host(cluster, value), replacement) else { continue };
             // The cluster file may define an endpoint as a single host.
-            if cluster_host(cluster, instead).is_none() {
-                host.get_or_insert(to);
-                changes.push((column, value.clone(), with_host(value, instead)));
+            if cluster_host(cluster, replacement).is_none() {
+                host.get_or_insert(target);
+                changes.push((column, value.clone(), with_host(value, replacement)));
             }
         }
         Some(SingleHostRegion { region: region.clone(), host: host?.name.clone(), changes })
     };
-    listed.rows.iter().filter_map(of).collect()
+    listed.rows.iter().filter_map(parse_row).collect()
 }
 
 impl SingleHostRegion {
@@ -65,11 +65,11 @@ impl SingleHostRegion {
     }
 
     fn parts(&self) -> (String, Vec<String>) {
-        let each: Vec<_> = self.changes.iter().map(|(column, ..)| format!("{column} = ?")).collect();
+        let assignments: Vec<_> = self.changes.iter().map(|(column, ..)| format!("{column} = ?")).collect();
         let text = format!(
             "UPDATE console.region_info SET {} WHERE region_name = ? AND {}",
-            each.join(", "),
-            each.join(" AND ")
+            assignments.join(", "),
+            assignments.join(" AND ")
         );
         let (old, new) = (self.changes.iter().map(|(_, old, _)| old), self.changes.iter().map(|(.., new)| new));
         (text, new.chain([&self.region]).chain(old).cloned().collect())
@@ -79,13 +79,13 @@ impl SingleHostRegion {
     pub fn note(&self, code: &str) -> Note {
         let (text, values) = self.parts();
         let quoted = values.iter().map(|value| wire::sql::quoted_string(&sanitize(value)));
-        let typed: String =
+        let statement: String =
             text.split('?').zip(quoted.chain([";".to_owned()])).map(|(text, value)| text.to_owned() + &value).collect();
-        Note::new(code).with("region", sanitize(&self.region)).with("to", &self.host).with("lines", typed)
+        Note::new(code).with("region", sanitize(&self.region)).with("to", &self.host).with("lines", statement)
     }
 }
 
-/// `queried` is the host that read the records, or failed to.
+/// Checks the region records. `queried` is the host that ran the query.
 pub fn check(cluster: &Cluster, queried: &HostName, listed: Result<&Rows, &Note>) -> Option<Check> {
     let listed = match listed {
         Ok(listed) => listed,

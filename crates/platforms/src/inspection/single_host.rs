@@ -78,11 +78,11 @@ fn list<'t>(text: &'t str, key: &str) -> Option<Vec<&'t str>> {
 
 fn check_etcd_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str]) -> Option<Note> {
     let managers = cluster.with_role(Role::Control);
-    let named = |manager: &&Host| {
+    let is_listed = |manager: &&Host| {
         entries.iter().any(|url| cluster_host(cluster, url).is_some_and(|to| to.name == manager.name))
     };
     let missing: Vec<_> =
-        managers.iter().filter(|manager| !named(manager)).map(|manager| manager.name.as_str()).collect();
+        managers.iter().filter(|manager| !is_listed(manager)).map(|manager| manager.name.as_str()).collect();
     let local = entries.iter().all(|url| ["127.0.0.1", "localhost"].contains(&host_of(url)));
     let note = if !missing.is_empty() && !local {
         Note::new("platform-list-short").with("missing", missing.join(", "))
@@ -99,23 +99,27 @@ fn check_etcd_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str
 /// The problem, if any, with each checked address of a host.
 fn check_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
     let (cluster, (managers, gateways)) = (view.cluster, endpoints(view.cluster));
-    let tied = |code: &str, to: &Host, instead: &Option<String>| {
-        Note::new(code).with("to", &to.name).with("instead", instead.as_deref().unwrap_or("-"))
+    let single_host_note = |code: &str, target: &Host, replacement: &Option<String>| {
+        Note::new(code).with("to", &target.name).with("instead", replacement.as_deref().unwrap_or("-"))
     };
     let mut found = Vec::new();
     if let Some(Ok(url)) = view.fact(&host.name, &api_server()) {
         let url = sanitize(url).replace('"', "");
-        let instead = managers.as_ref().map(|managers| with_host(&url, managers));
+        let replacement = managers.as_ref().map(|managers| with_host(&url, managers));
         found.push(
-            other_host(view, host, &url).map(|to| tied("platform-kubelet-tied", to, &instead).with("path", KUBELET)),
+            other_host(view, host, &url)
+                .map(|target| single_host_note("platform-kubelet-tied", target, &replacement).with("path", KUBELET)),
         );
     }
     if is_platform(cluster, PlatformKind::Rainbond) {
-        let instead = if grctl::is_used(cluster) { &managers } else { &gateways };
+        let replacement = if grctl::is_used(cluster) { &managers } else { &gateways };
         let listed: Vec<_> = NAMES.into_iter().filter(|name| in_hosts_file(view, host, name).is_some()).collect();
-        let to_one: Vec<_> = listed.iter().filter_map(|name| Some((*name, other_host(view, host, name)?))).collect();
-        let names = to_one.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(" ");
-        let note = to_one.first().map(|(_, to)| tied("platform-names-tied", to, instead).with("names", names));
+        let single_host_names: Vec<_> =
+            listed.iter().filter_map(|name| Some((*name, other_host(view, host, name)?))).collect();
+        let names = single_host_names.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(" ");
+        let note = single_host_names
+            .first()
+            .map(|(_, target)| single_host_note("platform-names-tied", target, replacement).with("names", names));
         found.extend((!listed.is_empty()).then_some(note));
     }
     for (path, key) in ETCD_LISTS {
@@ -128,9 +132,9 @@ fn check_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
     // With a single manager there is no alternative address.
     view.cluster.hosts.iter().filter(|host| is_manager(host)).nth(1)?;
-    let of = |host: &Host| {
+    let problems = |host: &Host| {
         let name = host.name.clone();
         check_host(view, host).into_iter().map(move |note| Some((name.clone(), note?)))
     };
-    Check::of("addresses", reachable_hosts(view).flat_map(of).collect::<Vec<_>>())
+    Check::of("addresses", reachable_hosts(view).flat_map(problems).collect::<Vec<_>>())
 }

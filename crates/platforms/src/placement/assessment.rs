@@ -11,13 +11,13 @@ use wire::placement::{self, Basis, Constraint, Inventory, Node, Pod, Quorum};
 use super::collector::DEPLOYMENT;
 use super::scope::{self, Scope};
 
-/// The effect of losing hosts on a workload. The worst is last.
+/// The effect of losing hosts on a workload, in increasing severity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Effect {
-    /// Until its pods are rescheduled.
+    /// Unavailable until its pods are rescheduled.
     Interrupted,
-    /// Until the hosts return.
+    /// Unavailable until the hosts return.
     Down,
     QuorumLost,
 }
@@ -25,9 +25,9 @@ pub enum Effect {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Placement {
-    /// The platform's and the system's come first, and among them the most exposed.
+    /// Prominent workloads come first, ordered by increasing margin.
     pub workloads: Vec<Workload>,
-    /// What could not be read.
+    /// Errors from reading the API.
     pub notes: Vec<Note>,
 }
 
@@ -49,7 +49,7 @@ pub struct Workload {
     pub constraints: BTreeSet<Constraint>,
     /// How many more hosts can fail without any effect; `None` if it is unavailable now.
     pub margin: Option<usize>,
-    /// The same if all its scheduled pods were ready.
+    /// The margin if all its scheduled pods were ready.
     pub full_margin: Option<usize>,
     /// The worst effect of losing one host more than `margin`.
     pub effect: Option<Effect>,
@@ -110,10 +110,11 @@ impl Workload {
         };
         let Some(spare) = workload.margin else { return workload };
         let by_load = by_load(&workload.ready);
-        let alone = by_load.iter().filter_map(|host| Some(((*host).to_owned(), workload.effect_of(&[*host])?)));
-        let alone: BTreeMap<String, Effect> = alone.collect();
-        let effect = alone.values().copied().max().or_else(|| workload.effect_of(by_load.get(..=spare)?));
-        Self { effect, critical_hosts: alone.into_keys().collect(), ..workload }
+        let single_host_effects =
+            by_load.iter().filter_map(|host| Some(((*host).to_owned(), workload.effect_of(&[*host])?)));
+        let single_host_effects: BTreeMap<String, Effect> = single_host_effects.collect();
+        let effect = single_host_effects.values().copied().max().or_else(|| workload.effect_of(by_load.get(..=spare)?));
+        Self { effect, critical_hosts: single_host_effects.into_keys().collect(), ..workload }
     }
 
     /// `NAMESPACE/NAME`.
@@ -121,7 +122,7 @@ impl Workload {
         format!("{}/{}", self.namespace, self.name)
     }
 
-    /// Whether `node ok-to-stop` refuses to cost it its quorum.
+    /// Whether `node ok-to-stop` refuses a stop that would break its quorum.
     pub fn is_protected(&self) -> bool {
         self.quorum.is_some_and(|quorum| match quorum.basis {
             Basis::Annotation => true,
@@ -162,7 +163,7 @@ impl Workload {
         })
     }
 
-    /// Why it has its margin: the quorum or the distribution of its replicas, and what keeps its pods on their nodes.
+    /// Explains the margin: the quorum or the distribution of replicas, and the constraint that pins its pods.
     pub fn reasons(&self) -> Vec<Note> {
         let ready = self.ready_without(&[]);
         let shape = match self.quorum {
@@ -190,9 +191,9 @@ impl Workload {
     }
 }
 
-fn count_by_host(pods: &[Pod], counts: impl Fn(&Pod) -> bool) -> BTreeMap<String, usize> {
+fn count_by_host(pods: &[Pod], include: impl Fn(&Pod) -> bool) -> BTreeMap<String, usize> {
     let mut hosts = BTreeMap::new();
-    for host in pods.iter().filter(|pod| counts(pod)).filter_map(|pod| pod.node.clone()) {
+    for host in pods.iter().filter(|pod| include(pod)).filter_map(|pod| pod.node.clone()) {
         *hosts.entry(host).or_default() += 1;
     }
     hosts

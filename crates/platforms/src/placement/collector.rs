@@ -1,4 +1,4 @@
-//! Reduces API objects to an [`Inventory`], one object at a time, so that a host never holds more than one page of them.
+//! Reduces API objects to an [`Inventory`] one at a time, so that a host never holds more than one page of them.
 
 use std::collections::BTreeMap;
 
@@ -21,13 +21,13 @@ const STATEFUL_SET: &str = "StatefulSet";
 const DAEMON_SET: &str = "DaemonSet";
 const BARE_POD: &str = "Pod";
 
-/// What one pod shows of its workload's quorum. Some rules need the number of pods, which is known only at the end.
+/// A workload's quorum rule, derived from one pod. Some rules need the number of pods, which is known only at the end.
 #[derive(Clone, Copy)]
 enum QuorumRule {
     Fixed(Quorum),
     Majority(Basis),
     AtLeast(usize),
-    /// A PodDisruptionBudget lets so many pods be unavailable.
+    /// A PodDisruptionBudget lets this many pods be unavailable.
     AllBut(usize),
 }
 
@@ -39,7 +39,7 @@ impl QuorumRule {
             Self::AtLeast(needs) => (Basis::Annotation, needs),
             Self::AllBut(spare) => (Basis::DisruptionBudget, members.saturating_sub(spare)),
         };
-        // Any workload needs one pod. Only an annotation makes that a quorum, to have it protected.
+        // Any workload needs one pod. That counts as a protected quorum only with an annotation.
         (needs > 1 || basis == Basis::Annotation).then_some(Quorum { basis, members, needs, needs_for_reads: needs })
     }
 }
@@ -153,7 +153,7 @@ impl Collector {
     pub fn finish(self) -> Inventory {
         let has_several_nodes = self.nodes.len() > 1;
         let workload = |([namespace, name, kind], Group { pods, rule }): ([String; 3], Group)| {
-            // An agent for each node is not missed with its node. One that is confined to a single node is a service.
+            // A DaemonSet's pod serves only its own node, unless the DaemonSet is confined to a single node.
             if kind == DAEMON_SET && !(has_several_nodes && pods.len() == 1) {
                 return None;
             }

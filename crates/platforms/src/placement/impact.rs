@@ -1,4 +1,4 @@
-//! What pod placement means for stopping hosts, and for the failure tolerance of the platform's capabilities.
+//! The effect of pod placement on stopping hosts, and on the failure tolerance of the platform's capabilities.
 
 use model::{Capability, HostName};
 use wire::Note;
@@ -7,21 +7,21 @@ use super::assessment::{Effect, Placement, Workload};
 
 /// The most workloads that a message about stopping hosts lists.
 const MAX_LISTED: usize = 20;
-/// The same in the table of capabilities.
+/// The same limit for the table of capabilities.
 const MAX_LISTED_BRIEFLY: usize = 2;
 
 /// The consequences of stopping hosts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Impact {
-    /// The worst first, followed by what could not be read.
+    /// The most severe first, followed by errors from reading the API.
     pub notes: Vec<Note>,
     /// Set if a protected quorum set would lose its quorum.
     pub refusal: Option<Note>,
 }
 
-fn listing(note: Note, workloads: &[&Workload], most: usize) -> Option<Note> {
-    let mut names: Vec<_> = workloads.iter().take(most).map(|workload| workload.id()).collect();
-    names.extend((workloads.len() > most).then(|| format!("… (+{})", workloads.len() - most)));
+fn listing(note: Note, workloads: &[&Workload], limit: usize) -> Option<Note> {
+    let mut names: Vec<_> = workloads.iter().take(limit).map(|workload| workload.id()).collect();
+    names.extend((workloads.len() > limit).then(|| format!("… (+{})", workloads.len() - limit)));
     (!workloads.is_empty()).then(|| note.with("workloads", names.join(", ")))
 }
 
@@ -37,12 +37,12 @@ fn quorum_loss(workload: &Workload, stopped: &[&str]) -> Option<Note> {
 }
 
 impl Placement {
-    /// The hosts `in_maintenance` count as stopped too, but what they cause by themselves is not reported.
+    /// The hosts `in_maintenance` count as stopped too, but effects that they alone cause are not reported.
     pub fn impact(&self, hosts: &[HostName], in_maintenance: &[HostName]) -> Impact {
         let stopped: Vec<_> = hosts.iter().chain(in_maintenance).map(HostName::as_str).collect();
         let with_effect = |effect| -> Vec<&Workload> {
-            let is_there = |it: &&Workload| hosts.iter().any(|host| it.ready.contains_key(host.as_str()));
-            self.workloads.iter().filter(is_there).filter(|it| it.effect_of(&stopped) == Some(effect)).collect()
+            let runs_on_hosts = |it: &&Workload| hosts.iter().any(|host| it.ready.contains_key(host.as_str()));
+            self.workloads.iter().filter(runs_on_hosts).filter(|it| it.effect_of(&stopped) == Some(effect)).collect()
         };
         let mut sets = with_effect(Effect::QuorumLost);
         let mut notes: Vec<_> = sets.iter().take(MAX_LISTED).filter_map(|it| quorum_loss(it, &stopped)).collect();
@@ -67,17 +67,17 @@ impl Placement {
 
     /// The workloads of a capability that do not recover by themselves from the loss of hosts.
     fn limiting(&self, capability: Capability) -> impl Iterator<Item = &Workload> {
-        let lasts = |it: &&Workload| it.effect.map_or(it.is_protected(), |effect| effect > Effect::Interrupted);
-        self.workloads.iter().filter(move |it| it.capability == Some(capability)).filter(lasts)
+        let is_permanent = |it: &&Workload| it.effect.map_or(it.is_protected(), |effect| effect > Effect::Interrupted);
+        self.workloads.iter().filter(move |it| it.capability == Some(capability)).filter(is_permanent)
     }
 
-    /// Lowers the current and the full margin of a capability to what its pods have, and returns the explanation.
+    /// Lowers the current and the full margin of a capability to those of its pods, and returns the explanation.
     /// Rescheduling is a failover, so it lowers neither; but it is slow enough to be mentioned.
     pub fn limit(&self, capability: Capability, margin: &mut usize, full_margin: &mut usize) -> Option<Note> {
-        let of = |margin: Option<usize>| margin.unwrap_or(0);
-        let lower: Vec<_> = self.limiting(capability).filter(|it| of(it.margin) < *margin).collect();
-        *margin = lower.iter().map(|it| of(it.margin)).fold(*margin, usize::min);
-        *full_margin = self.limiting(capability).map(|it| of(it.full_margin)).fold(*full_margin, usize::min);
+        let or_zero = |margin: Option<usize>| margin.unwrap_or(0);
+        let lower: Vec<_> = self.limiting(capability).filter(|it| or_zero(it.margin) < *margin).collect();
+        *margin = lower.iter().map(|it| or_zero(it.margin)).fold(*margin, usize::min);
+        *full_margin = self.limiting(capability).map(|it| or_zero(it.full_margin)).fold(*full_margin, usize::min);
         let is_interrupted = |it: &&Workload| {
             it.capability == Some(capability) && it.is_exposed() && it.effect == Some(Effect::Interrupted)
         };

@@ -1,7 +1,7 @@
-//! The failure tolerance of the pods that really run, on Quorate's Kubernetes or on one that an installer deployed.
+//! The failure tolerance of the running pods, on Quorate's Kubernetes or on one that an installer deployed.
 //!
-//! A control host feeds the API objects to a [`Collector`], which keeps only a compact inventory. The operator's machine
-//! turns that into a [`Placement`] for `status`, or into the [`Impact`] of stopping hosts.
+//! A control host feeds the API objects to a [`Collector`], which keeps only a compact inventory. The operator's
+//! machine turns that into a [`Placement`] for `status`, or into the [`Impact`] of stopping hosts.
 
 mod assessment;
 mod collector;
@@ -38,7 +38,7 @@ pub fn source(cluster: &Cluster) -> Option<Source> {
     Some(Source { access, shared_paths: mounts.map(|mount| mount.path.clone()).collect() })
 }
 
-/// The hosts that can read them.
+/// The hosts that can read the pods.
 pub fn readers(cluster: &Cluster) -> Vec<&Host> {
     cluster.with_role(Role::Control)
 }

@@ -51,8 +51,8 @@ fn tolerates(toleration: &Value, taint: &Value) -> bool {
 /// Whether no node other than its own is eligible for a pod.
 pub(super) fn is_pinned(pod: &Value, nodes: &[Node]) -> bool {
     // The scheduler's binding owns no field, so an owner of `nodeName` has set it in the pod's template.
-    let names_node = |manager: &Value| !manager["fieldsV1"]["f:spec"]["f:nodeName"].is_null();
+    let sets_node_name = |manager: &Value| !manager["fieldsV1"]["f:spec"]["f:nodeName"].is_null();
     let spec = &pod["spec"];
-    items(&pod["metadata"]["managedFields"]).any(names_node)
+    items(&pod["metadata"]["managedFields"]).any(sets_node_name)
         || !nodes.iter().any(|node| node.name != text(&spec["nodeName"]) && node.admits(spec))
 }

@@ -1,4 +1,4 @@
-//! Whose pods a namespace holds, and which capability depends on them.
+//! Classifies workloads by namespace: their scope, and the capability that depends on them.
 
 use model::{Capability, Cluster, PlatformKind};
 use serde::Serialize;

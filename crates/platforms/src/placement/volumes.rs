@@ -45,7 +45,7 @@ impl Volumes {
     /// Records a PersistentVolume.
     pub fn add(&mut self, volume: &Value, nodes: &[Node]) {
         let spec = &volume["spec"];
-        // A released volume still names its claim, and a new claim may have the same name.
+        // A released volume still refers to its claim, and a new claim may have the same name.
         if volume["status"]["phase"] != "Bound"
             || volume["metadata"]["annotations"]["pv.kubernetes.io/provisioned-by"] == PROVISIONER
         {
@@ -64,7 +64,7 @@ impl Volumes {
     }
 
     pub fn constraint(&self, pod: &Value) -> Option<Constraint> {
-        let of_volume = |volume: &Value| match volume["persistentVolumeClaim"]["claimName"].as_str() {
+        let volume_constraint = |volume: &Value| match volume["persistentVolumeClaim"]["claimName"].as_str() {
             Some(claim) => {
                 self.local_claims.get(&(text(&pod["metadata"]["namespace"]).to_owned(), claim.to_owned())).copied()
             }
@@ -73,14 +73,15 @@ impl Volumes {
                 (is_local && mounts(pod, volume).any(|mount| mount["readOnly"] != true)).then_some(Constraint::HostPath)
             }
         };
-        items(&pod["spec"]["volumes"]).filter_map(of_volume).min()
+        items(&pod["spec"]["volumes"]).filter_map(volume_constraint).min()
     }
 
     fn is_shared(&self, path: &Path) -> bool {
         self.shared_paths.iter().any(|shared| path.starts_with(shared))
     }
 
-    /// A pod that follows the host's mounts below a directory, as Cloudpods' image service does, stores its data in them.
+    /// With mount propagation, a pod sees the shared mounts below its directory and stores its data there, as
+    /// Cloudpods' image service does.
     fn leads_to_shared(&self, pod: &Value, volume: &Value) -> bool {
         let follows = |mount: &Value| ["HostToContainer", "Bidirectional"].contains(&text(&mount["mountPropagation"]));
         self.shared_paths.iter().any(|shared| Path::new(shared).starts_with(text(&volume["hostPath"]["path"])))

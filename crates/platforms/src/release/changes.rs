@@ -15,14 +15,15 @@ pub fn uses_secret(cluster: &Cluster, name: &str) -> bool {
     super::of(cluster).is_some() && (name == MONITOR_SECRET || differs())
 }
 
-/// Whether this is the first password of the administrator. The platform would not take up a new one.
+/// Whether this is the administrator's initial password. The platform would ignore a change to it.
 pub fn is_administrator_secret(cluster: &Cluster, name: &str) -> bool {
     super::of(cluster).is_some_and(|(definition, _)| definition.profile().administrator_secret == name)
 }
 
 /// Refuses to point the platform to another database or storage class as a side effect of another key.
 ///
-/// It compares Quorate's own values: one that the previous file set may never have been released, so the job checks that.
+/// It compares only Quorate's generated values. A value that the previous file set may never have been released, so the
+/// job checks those.
 pub(super) fn data_move_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
     let (profile, confirmed) = (super::of(after)?.0.profile(), confirmed_data_values(after));
     let mut before = before.clone();
@@ -75,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_platforms_own_passwords_need_a_release() {
+    fn only_changes_to_platform_passwords_need_a_release() {
         let cluster = cloudpods(&[]);
         let names = [crate::installers_login(&cluster).unwrap(), MONITOR_SECRET, "console/password"];
         assert_eq!(names.map(|name| uses_secret(&cluster, name)), [true, true, false]);

@@ -37,7 +37,7 @@ pub fn helm_install(cluster: &Cluster) -> Option<Install> {
     Some(Install { project: Project::Helm, version: install.helm.to_string(), from, proxy })
 }
 
-/// Adds the job to the platform's resource, on its way to a host.
+/// Adds the job to the platform's resource before it is sent to a host.
 pub fn attach(mut resource: Resource, cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Resource {
     if let Resource::Platform(update) = &mut resource {
         update.job = job(cluster, passwords).ok().and_then(|job| serde_json::to_string(&job).ok()).map(Secret::new);
@@ -50,17 +50,17 @@ impl Component for Release {
         if super::of(cluster).is_some() { cluster.control_plane_nodes() } else { vec![] }
     }
 
-    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
-        helm_install(at.cluster).map(Resource::Release).into_iter().chain([password_file()]).collect()
+    fn desired(&self, host_facts: HostFacts<'_>) -> Vec<Resource> {
+        helm_install(host_facts.cluster).map(Resource::Release).into_iter().chain([password_file()]).collect()
     }
 
     fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
         let install = view.cluster.install().filter(|install| install.inputs.is_some())?;
         let (definition, version) = super::of(view.cluster)?;
-        let through = self.hosts(view.cluster).into_iter().find(|host| view.facts.contains_key(&host.name))?;
+        let executor = self.hosts(view.cluster).into_iter().find(|host| view.facts.contains_key(&host.name))?;
         let platform = definition.profile().id.to_owned();
         let update = Update { platform, version: version.to_string(), timeout_s: install.timeout_s, job: None };
-        Some(ClusterResources { through: through.name.clone(), resources: vec![Resource::Platform(update)] })
+        Some(ClusterResources { through: executor.name.clone(), resources: vec![Resource::Platform(update)] })
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {

@@ -18,10 +18,10 @@ pub struct Profile {
     pub id: &'static str,
     /// The product's name.
     pub title: &'static str,
-    /// The name and namespace of the Helm release. They are those of `handover`, so that such a release is adopted.
+    /// The name and namespace of the Helm release. They match `handover`, so that its release can be adopted.
     pub release: &'static str,
     pub namespace: &'static str,
-    /// Kinds that the chart creates as hooks although they hold state. They are taken from Helm and updated in place.
+    /// Kinds that the chart creates as hooks although they hold state. Quorate updates them in place, outside Helm.
     pub stateful_hooks: &'static [&'static str],
     /// JSON pointers to the values that select where data is stored. A release is adopted only if they stay the same.
     pub data_values: &'static [&'static str],
@@ -30,7 +30,8 @@ pub struct Profile {
     pub administrator_secret: &'static str,
 }
 
-/// Quorate's settings for a chart. The operator's values and patches are applied on top. See [`Release`] for the fields.
+/// Quorate's settings for a chart. The cluster file's values and patches are applied on top. See [`Release`] for the
+/// fields.
 #[derive(Default)]
 pub struct Configuration {
     pub values: Value,
@@ -50,15 +51,14 @@ pub trait Kubernetes {
     fn merge(&self, path: &str, patch: &Value) -> Result<(), Note>;
     /// Creates an object in this collection, unless one with its name exists.
     fn create(&self, collection: &str, object: &Value) -> Result<(), Note>;
-    /// Evicts a pod, and returns whether it leaves. A disruption budget can refuse.
+    /// Evicts a pod. Returns `false` if a disruption budget refuses.
     fn evict(&self, pod: &Value) -> Result<bool, Note>;
-    /// Runs a command in a pod of `target`, such as `deployment/web`, and returns its output. Secrets belong in `input`.
+    /// Runs a command in a pod of `target`, such as `deployment/web`, and returns its output. Pass secrets in `input`.
     fn exec(&self, namespace: &str, target: &str, command: &[&str], input: &Secret) -> Result<String, Note>;
     /// Generates a CA, and returns its certificate and key as PEM.
     fn generate_ca(&self, common_name: &str) -> Result<(String, Secret), Note>;
 }
 
-/// A login.
 pub struct Session {
     /// A token or a cookie, in the definition's own format.
     pub token: Secret,
@@ -66,8 +66,8 @@ pub struct Session {
     pub user_id: String,
 }
 
-/// One platform. Methods that take [`Kubernetes`] or [`Http`] have no other effects, and must be idempotent: a release that
-/// was interrupted starts again from the beginning, possibly on another host.
+/// One platform. Methods that take [`Kubernetes`] or [`Http`] have no other effects, and must be idempotent: an
+/// interrupted release starts again from the beginning, possibly on another host.
 pub trait Definition: Sync {
     fn profile(&self) -> &'static Profile;
 
@@ -79,20 +79,21 @@ pub trait Definition: Sync {
     /// Where users log in, without a trailing slash. Hosts must be able to resolve it.
     fn url(&self, cluster: &Cluster) -> Result<String, Note>;
 
-    /// Highly available settings, or what the cluster file lacks. `site` has no facts, and its passwords may be placeholders.
+    /// Highly available settings. Fails if the cluster file lacks a required key. `site` has no facts, and its
+    /// passwords may be placeholders.
     fn configure(&self, site: Site<'_>, version: Version) -> Result<Configuration, Note>;
 
-    /// The images that the platform starts and that no container in the chart's `objects` names.
+    /// The images that the platform starts but that no container in the chart's `objects` references.
     fn hidden_images(&self, release: &Release, objects: &[&Value]) -> BTreeSet<String>;
 
     /// The parts that cannot be replicated in this cluster, by their workloads' names.
     fn single_parts(&self, cluster: &Cluster) -> Vec<&'static str>;
 
-    /// Whether logins fail without this workload, in this version or else in the latest. Drills promise logins only if none
-    /// of [`Self::single_parts`] is needed.
+    /// Whether logins fail without this workload, in `version` or by default the latest. Drills expect logins to work
+    /// only if none of [`Self::single_parts`] is needed.
     fn login_needs(&self, part: &str, version: Option<Version>) -> bool;
 
-    /// The version that is deployed now, also if it was changed by hand. `release` is Helm's latest revision, as stored.
+    /// The deployed version, even if it was changed manually. `release` is Helm's latest revision, as stored.
     fn installed_version(&self, release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note>;
 
     /// Refuses an upgrade that the vendor does not support. `to` is newer than `from`.
@@ -106,8 +107,9 @@ pub trait Definition: Sync {
         Ok(())
     }
 
-    /// Repeated after Helm until it succeeds, which means that the platform's operator has taken up the release. It may add
-    /// replicas once the first one has migrated the database. The caller then waits for the namespace's workloads.
+    /// Retried after Helm until it succeeds, which means that the platform's operator has reconciled the release. It
+    /// may add replicas once the first one has migrated the database. The caller then waits for the namespace's
+    /// workloads.
     fn converge(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note>;
 
     /// The Deployments whose pods the node daemons move back to a node that has none, in this order.
@@ -120,8 +122,8 @@ pub trait Definition: Sync {
         Ok(Vec::new())
     }
 
-    /// Repeated until it succeeds. It creates the administrator if the platform has none, replaces default passwords, and
-    /// gives the monitoring account its password. A password that a user has chosen stays.
+    /// Retried until it succeeds. It creates the administrator if the platform has none, replaces default passwords,
+    /// and sets the monitoring account's password. It keeps a password that a user has chosen.
     fn create_accounts(&self, job: &Job, kubernetes: &dyn Kubernetes, http: Http<'_>) -> Result<(), Note>;
 
     /// Logs in as a browser does, and fails unless the session is usable.

@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn only_settings_from_the_cluster_file_are_shown() {
+    fn secrets_are_redacted_in_a_release_diff() {
         let public = |replicas| release(json!({ "password": "hidden", "replicas": replicas, "same": 1 }));
         let old = release(json!({ "password": "hunter2", "replicas": 2, "same": 1 }));
         let new = release(json!({ "password": "hunter3", "replicas": 3, "same": 1, "env": [{ "value": 4711 }] }));

@@ -1,7 +1,7 @@
 //! The capability `platform`: a user can log in.
 //!
-//! Kubernetes places the platform's pods, so the members of this component are the control hosts from which the login is
-//! probed. One successful login proves that the platform works.
+//! Kubernetes places the platform's pods, so the members of this component are the control hosts that probe the login.
+//! One successful login proves that the platform works.
 
 use model::{Cluster, Endpoint, Host};
 use wire::platform::Check;
@@ -26,9 +26,10 @@ pub fn url_host(url: &str) -> &str {
 pub fn login_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
     let url = super::of(cluster)?.0.url(cluster).ok()?;
     let host = url_host(&url);
-    let named = |it: &&Endpoint| it.names.iter().any(|name| name == host) || addresses::address(cluster, it) == host;
+    let matches_host =
+        |it: &&Endpoint| it.names.iter().any(|name| name == host) || addresses::address(cluster, it) == host;
     let candidates = || [model::CONTROL, model::PLATFORM].into_iter().filter_map(|name| cluster.endpoint(name));
-    candidates().find(named).or_else(|| candidates().next())
+    candidates().find(matches_host).or_else(|| candidates().next())
 }
 
 fn login(cluster: &Cluster) -> Option<ProbeKind> {
@@ -62,13 +63,13 @@ impl FailureModel for Release {
 
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
         let Some(platform) = super::of(cluster).and(cluster.platform) else { return vec![] };
-        let entrance = match login_endpoint(cluster) {
+        let entry_point = match login_endpoint(cluster) {
             Some(endpoint) if endpoint.name == model::PLATFORM => Capability::Ingress,
             _ => Capability::Control,
         };
         let database = platform.uses_database().then_some(Capability::Database);
-        let lower = [entrance, Capability::Workloads].into_iter().chain(database);
-        lower.map(|lower| (Capability::Platform, lower)).collect()
+        let dependencies = [entry_point, Capability::Workloads].into_iter().chain(database);
+        dependencies.map(|dependency| (Capability::Platform, dependency)).collect()
     }
 
     fn single_parts(&self, cluster: &Cluster) -> Vec<Note> {

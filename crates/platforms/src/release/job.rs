@@ -62,11 +62,11 @@ pub(super) fn release(
     files: &[BTreeMap<String, Value>],
 ) -> Result<Release, Note> {
     let ((definition, version), install) = super::of(cluster).zip(cluster.install()).ok_or_else(not_installed)?;
-    let own = definition.configure(Site { cluster, passwords, facts: &BTreeMap::new() }, version)?;
-    let mut values = own.values;
+    let defaults = definition.configure(Site { cluster, passwords, facts: &BTreeMap::new() }, version)?;
+    let mut values = defaults.values;
     overlay(&mut values, &json!(install.values));
     files.iter().for_each(|file| overlay(&mut values, &json!(file)));
-    let written = install.patches.iter().map(|patch| Patch {
+    let from_file = install.patches.iter().map(|patch| Patch {
         kind: patch.kind.clone(),
         name: patch.name.clone(),
         merge: json!(patch.merge),
@@ -78,9 +78,9 @@ pub(super) fn release(
         url: definition.url(cluster)?,
         chart: chart(cluster, install, definition, version),
         values,
-        objects: own.objects,
-        patches: own.patches.into_iter().chain(written).collect(),
-        settings: own.settings,
+        objects: defaults.objects,
+        patches: defaults.patches.into_iter().chain(from_file).collect(),
+        settings: defaults.settings,
     })
 }
 
@@ -89,16 +89,16 @@ fn not_installed() -> Note {
 }
 
 pub(super) fn secrets(cluster: &Cluster) -> Vec<&'static str> {
-    let of = |(definition, _): (&dyn Definition, _)| vec![definition.profile().administrator_secret, MONITOR_SECRET];
-    super::of(cluster).map(of).unwrap_or_default()
+    let names = |(definition, _): (&dyn Definition, _)| vec![definition.profile().administrator_secret, MONITOR_SECRET];
+    super::of(cluster).map(names).unwrap_or_default()
 }
 
 pub(super) fn placeholders(cluster: &Cluster) -> BTreeMap<String, Secret> {
     let users = cluster.database.iter().flat_map(|database| database.logins()).map(|(user, _)| user.to_owned());
-    let own = secrets(cluster).into_iter().chain(crate::installers_login(cluster)).map(str::to_owned);
-    let of_services = cluster.service_secrets().map(|(name, _)| name);
-    let of_registries = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets);
-    let names = users.chain(own).chain(of_services).chain(of_registries);
+    let platform_secrets = secrets(cluster).into_iter().chain(crate::installers_login(cluster)).map(str::to_owned);
+    let service_secrets = cluster.service_secrets().map(|(name, _)| name);
+    let registry_secrets = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets);
+    let names = users.chain(platform_secrets).chain(service_secrets).chain(registry_secrets);
     names.map(|name| (name, Secret::new(PLACEHOLDER.to_owned()))).collect()
 }
 
@@ -108,7 +108,7 @@ pub fn preview(cluster: &Cluster) -> Result<Release, Note> {
     release(cluster, &placeholders(cluster), inputs.map_or(&[], |inputs| &inputs.values))
 }
 
-/// The values that locate data and that the cluster file sets itself.
+/// The pointers of [`Profile::data_values`](super::Profile::data_values) that the cluster file sets explicitly.
 pub(super) fn confirmed_data_values(cluster: &Cluster) -> Vec<String> {
     let explicit = json!(cluster.install().map(|install| &install.values));
     let pointers = super::of(cluster).into_iter().flat_map(|(definition, _)| definition.profile().data_values);

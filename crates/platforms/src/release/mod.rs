@@ -1,7 +1,7 @@
 //! The platforms that `apply` installs with Helm. Each has one [`Definition`]; everything else is shared.
 //!
-//! The operator's machine turns the cluster file into a [`Job`](wire::platform::Job). A control host compares it with its
-//! record of the last release, and runs it (`host-platform`). `docs/design/release.md` explains the stages.
+//! The operator's machine turns the cluster file into a [`Job`](wire::platform::Job). A control host compares it with
+//! its record of the last release, and runs it (`host-platform`). `docs/design/release.md` explains the stages.
 
 mod changes;
 mod cloudpods;
@@ -29,7 +29,7 @@ pub use self::workload::WorkloadKind;
 const ALL: &[&dyn Definition] =
     &[&cloudpods::Cloudpods, &rancher2::Rancher2, &rainbond::Rainbond::V5, &rainbond::Rainbond::V6];
 
-/// The elements of a JSON array, and none of any other value.
+/// The elements of a JSON array; empty for any other value.
 fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }

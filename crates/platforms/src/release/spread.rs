@@ -1,4 +1,4 @@
-//! Gives each node its own replica again, so that its logins do not depend on a second host.
+//! Rebalances replicas to one per node, so that logins through a node do not depend on a second host.
 //!
 //! Kubernetes never moves a pod back to a node that was drained or lost. A rolling update also often leaves two replicas on
 //! one node, because the scheduler counts old and new pods alike.
@@ -11,10 +11,10 @@ use wire::Note;
 use super::workload::is_rolled_out;
 use super::{Kubernetes, items};
 
-/// On a Deployment, until its pods are spread: its revision and the names of the pods to evict, separated by spaces.
+/// Set on a Deployment until its pods are spread: its revision and the names of the pods to evict, separated by spaces.
 const ANNOTATION: &str = "quorate.dev/spread";
 
-/// A Deployment whose pods prefer different nodes, and keep no state.
+/// A stateless Deployment with pod anti-affinity.
 #[derive(Clone, Copy)]
 pub struct Replicas {
     pub namespace: &'static str,
@@ -46,7 +46,7 @@ impl Replicas {
             return Ok(false);
         }
         let pods = kubernetes.get(&self.pods_path())?.unwrap_or_default();
-        let (ending, running): (Vec<_>, Vec<_>) = items(&pods["items"])
+        let (terminating, running): (Vec<_>, Vec<_>) = items(&pods["items"])
             .filter(|pod| pod["status"]["phase"] == "Running")
             .partition(|pod| pod["metadata"]["deletionTimestamp"].is_string());
         let mut occupied = BTreeSet::new();
@@ -59,7 +59,7 @@ impl Replicas {
         let metadata = &deployment["metadata"];
         let annotation = |key: &str| metadata["annotations"][key].as_str();
         let (mark, revision) = (annotation(ANNOTATION), annotation("deployment.kubernetes.io/revision").unwrap_or("0"));
-        // The version lets only one of several hosts proceed.
+        // `resourceVersion` lets only one of several hosts proceed.
         let set_mark = |mark: Option<&str>| {
             let metadata =
                 json!({ "resourceVersion": metadata["resourceVersion"], "annotations": { ANNOTATION: mark } });
@@ -71,13 +71,13 @@ impl Replicas {
         let mut chosen: Vec<_> = mark.unwrap_or_default().split(' ').collect();
         if chosen[0] != revision {
             // The scheduler avoids a node until its old pod is gone.
-            if ending.iter().any(|pod| free.contains(&node(pod))) {
+            if terminating.iter().any(|pod| free.contains(&node(pod))) {
                 return Ok(false);
             }
             chosen = [revision].into_iter().chain(surplus.iter().copied().take(free.len()).map(name)).collect();
             set_mark(Some(&chosen.join(" ")))?;
         }
-        // A failed eviction is repeated. Successors stay: the scheduler had a reason to put them on the same node.
+        // Retry failed evictions, but keep replacement pods: the scheduler had a reason to put them on the same node.
         let mut is_settled = true;
         for pod in surplus.into_iter().filter(|pod| chosen[1..].contains(&name(pod))) {
             is_settled &= !kubernetes.evict(pod)?;
@@ -86,7 +86,7 @@ impl Replicas {
     }
 }
 
-/// Spreads one Deployment after the other. Returns the name of the first that has not settled.
+/// Spreads the Deployments in order. Returns the name of the first that has not settled.
 pub fn spread(all: &[Replicas], kubernetes: &dyn Kubernetes) -> Result<Option<&'static str>, Note> {
     for replicas in all {
         if !replicas.spread(kubernetes)? {
@@ -105,7 +105,7 @@ mod tests {
 
     use super::*;
 
-    /// Nodes and pods have names of one character.
+    /// A mock Kubernetes API whose nodes and pods have one-character names.
     struct Api {
         deployment: RefCell<Value>,
         pods: Vec<Value>,
@@ -148,8 +148,8 @@ mod tests {
 
     impl Api {
         /// The arguments are the nodes of three running pods, of a terminating pod and of a taint.
-        fn new(running: &str, ending: &str, tainted: &str) -> Self {
-            let pods = running.chars().chain(ending.chars()).enumerate().map(|(index, node)| {
+        fn new(running: &str, terminating: &str, tainted: &str) -> Self {
+            let pods = running.chars().chain(terminating.chars()).enumerate().map(|(index, node)| {
                 let metadata = json!({ "name": index.to_string(), "deletionTimestamp": (index > 2).then_some("t") });
                 json!({ "metadata": metadata, "spec": { "nodeName": node }, "status": { "phase": "Running" } })
             });
@@ -175,7 +175,7 @@ mod tests {
 
     #[test]
     fn pods_that_share_a_node_are_evicted_if_another_node_is_free() {
-        for (running, ending, tainted, waits, evicted) in [
+        for (running, terminating, tainted, waits, evicted) in [
             ("abc", "", "", false, ""),
             ("aab", "", "", true, "1"),
             ("aaa", "", "", true, "12"),
@@ -185,13 +185,13 @@ mod tests {
             ("aab", "b", "", true, "1"),
             ("abc", "a", "", false, ""),
         ] {
-            let api = Api::new(running, ending, tainted);
-            assert_eq!(api.attempt(), (waits, evicted.to_owned()), "{running} {ending} {tainted}");
+            let api = Api::new(running, terminating, tainted);
+            assert_eq!(api.attempt(), (waits, evicted.to_owned()), "{running} {terminating} {tainted}");
         }
     }
 
     #[test]
-    fn a_successor_on_the_same_node_stays_until_the_revision_or_the_nodes_change() {
+    fn a_replacement_pod_is_not_evicted_until_the_revision_or_the_nodes_change() {
         let mut api = Api::new("aab", "", "");
         assert_eq!(api.attempt(), (true, "1".into()));
         api.pods[1]["metadata"]["name"] = json!("x");
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn an_eviction_is_repeated_but_a_disruption_budget_blocks_no_release() {
+    fn failed_evictions_are_retried_but_a_disruption_budget_does_not_block() {
         let mut api = Api::new("aab", "", "");
         for (eviction, waits) in [(Err(Note::new("platform-unknown")), true), (Ok(false), false), (Ok(true), true)] {
             api.eviction = eviction;

@@ -1,9 +1,8 @@
-//! Whether a workload has rolled out.
+//! The rollout status of workloads.
 
 use serde_json::Value;
 use wire::Note;
 
-/// A kind of Kubernetes workload.
 #[derive(Clone, Copy)]
 pub struct WorkloadKind {
     pub name: &'static str,
@@ -46,7 +45,7 @@ impl WorkloadKind {
     }
 }
 
-/// Not while it scales down: its controller may then delete one pod while an eviction removes another.
+/// False during a scale-down: the controller may then delete one pod while an eviction removes another.
 pub(super) fn is_rolled_out(deployment: &Value) -> bool {
     let is_shrinking = deployment["status"]["replicas"].as_u64() > deployment["spec"]["replicas"].as_u64();
     !is_shrinking && WorkloadKind::DEPLOYMENT.unfinished(deployment).is_none()
@@ -59,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn old_pods_do_not_count() {
+    fn pods_of_the_old_revision_do_not_count_as_ready() {
         for ([observed, available, updated, all], expected) in [
             ([2, 2, 2, 2], None),
             ([1, 2, 2, 2], Some("0")),
@@ -79,7 +78,7 @@ mod tests {
     #[test]
     fn a_deployment_that_scales_down_has_not_rolled_out() {
         let status = json!({ "availableReplicas": 3, "updatedReplicas": 3, "replicas": 3 });
-        let wanting = |replicas: u64| json!({ "spec": { "replicas": replicas }, "status": status });
-        assert!(is_rolled_out(&wanting(3)) && !is_rolled_out(&wanting(2)));
+        let with_replicas = |replicas: u64| json!({ "spec": { "replicas": replicas }, "status": status });
+        assert!(is_rolled_out(&with_replicas(3)) && !is_rolled_out(&with_replicas(2)));
     }
 }

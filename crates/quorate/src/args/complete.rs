@@ -8,12 +8,11 @@ use model::Cluster;
 /// The cluster file on the command line, or else the default one.
 pub fn cluster() -> Option<Cluster> {
     let is_file = |p: &PathBuf| p.extension().is_some_and(|e| e == "yaml" || e == "yml") && p.is_file();
-    let named = std::env::args_os().skip(1).map(PathBuf::from).rfind(is_file);
-    let text = std::fs::read_to_string(named.as_deref().unwrap_or(Path::new("cluster.yaml"))).ok()?;
+    let path = std::env::args_os().skip(1).map(PathBuf::from).rfind(is_file);
+    let text = std::fs::read_to_string(path.as_deref().unwrap_or(Path::new("cluster.yaml"))).ok()?;
     model::parse(&text).ok()
 }
 
-/// The hosts of the cluster.
 pub fn hosts() -> Vec<CompletionCandidate> {
     cluster().iter().flat_map(|c| &c.hosts).map(|h| CompletionCandidate::new(h.name.as_str())).collect()
 }
@@ -27,6 +26,12 @@ pub fn services() -> Vec<CompletionCandidate> {
 /// The values of `--only`: the cluster's components and hosts.
 pub fn parts() -> Vec<CompletionCandidate> {
     let cluster = cluster();
-    let has = |c: &&dyn components::Component| cluster.as_ref().is_none_or(|file| !c.hosts(file).is_empty());
-    components::all().iter().copied().filter(has).map(|c| CompletionCandidate::new(c.id())).chain(hosts()).collect()
+    let is_deployed = |c: &&dyn components::Component| cluster.as_ref().is_none_or(|file| !c.hosts(file).is_empty());
+    components::all()
+        .iter()
+        .copied()
+        .filter(is_deployed)
+        .map(|c| CompletionCandidate::new(c.id()))
+        .chain(hosts())
+        .collect()
 }

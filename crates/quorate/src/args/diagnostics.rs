@@ -109,9 +109,9 @@ pub struct ConfigSource {
 
 /// Splits `[USER@]ADDRESS[:PORT]`. As in the cluster file, the address is an IP address.
 pub fn parse_destination(text: &str) -> Option<(Option<&str>, SocketAddr)> {
-    let (user, place) = text.rsplit_once('@').map_or((None, text), |(user, place)| (Some(user), place));
-    let bare = place.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(place);
-    let socket = bare.parse::<IpAddr>().map(|address| SocketAddr::new(address, 22)).or_else(|_| place.parse()).ok()?;
+    let (user, target) = text.rsplit_once('@').map_or((None, text), |(user, target)| (Some(user), target));
+    let bare = target.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(target);
+    let socket = bare.parse::<IpAddr>().map(|address| SocketAddr::new(address, 22)).or_else(|_| target.parse()).ok()?;
     let is_name = |user: &str| {
         !user.is_empty()
             && !user.starts_with('-')
@@ -146,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn destinations_are_written_as_for_ssh() {
+    fn destinations_are_parsed_as_user_ip_address_and_port() {
         for (text, user, socket) in [
             ("10.0.0.1", None, "10.0.0.1:22"),
             ("li@10.0.0.1:2222", Some("li"), "10.0.0.1:2222"),

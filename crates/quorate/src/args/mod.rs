@@ -51,13 +51,13 @@ impl LockArgs {
 }
 
 /// The value of `--lang`. It is needed before parsing, to translate help and usage errors.
-pub fn language(words: &[OsString]) -> Option<String> {
-    let mut words = words.iter().skip(1).take_while(|w| *w != "--").map(|w| w.to_string_lossy());
-    while let Some(word) = words.next() {
-        if word == "--lang" {
-            return words.next().map(String::from);
+pub fn language(args: &[OsString]) -> Option<String> {
+    let mut args = args.iter().skip(1).take_while(|w| *w != "--").map(|w| w.to_string_lossy());
+    while let Some(arg) = args.next() {
+        if arg == "--lang" {
+            return args.next().map(String::from);
         }
-        if let Some(language) = word.strip_prefix("--lang=") {
+        if let Some(language) = arg.strip_prefix("--lang=") {
             return Some(language.to_owned());
         }
     }

@@ -28,9 +28,9 @@ impl std::str::FromStr for Listed {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let words: Vec<_> =
+        let items: Vec<_> =
             text.split([',', '，', '、']).map(str::trim).filter(|w| !w.is_empty()).map(str::to_owned).collect();
-        if words.is_empty() { Err(format!("`{text}` is an empty list")) } else { Ok(Self(words)) }
+        if items.is_empty() { Err(format!("`{text}` is an empty list")) } else { Ok(Self(items)) }
     }
 }
 

@@ -26,8 +26,8 @@ const UNITS: [(&[&str], i64); 8] = [
 pub fn parse_time(text: &str) -> Result<i64, String> {
     parse_at(text, ops::now_ms()).ok_or_else(|| {
         // clap passes no context to a value parser.
-        let words: Vec<_> = std::env::args_os().collect();
-        Texts::choose(super::language(&words).as_deref()).plain("time-invalid")
+        let args: Vec<_> = std::env::args_os().collect();
+        Texts::choose(super::language(&args).as_deref()).plain("time-invalid")
     })
 }
 
@@ -119,7 +119,7 @@ mod tests {
     const MIDNIGHT: i64 = NOW - 12 * HOUR - 5 * MINUTE;
 
     #[test]
-    fn relative_and_absolute_times_are_understood() {
+    fn relative_and_absolute_times_are_parsed() {
         for (text, expected) in [
             ("now", NOW),
             (" Today ", MIDNIGHT),
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn anything_else_is_refused() {
+    fn invalid_and_out_of_range_times_are_rejected() {
         let words = ["", "ago", "5", "h", "-1h ago", "1 fortnight", "1..5h", "@", "@-1", "latest", "0-1-7", "昨天"];
         let dates = ["2026-13-20", "2026-02-30", "25:00", "12:05.5", "2026-11-20 12", "2026-11-20 12:05 CET"];
         let huge = ["99999999999999999999h", "9999999999999y", "+9000y", "@1795176300000"];
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn a_printed_time_can_be_typed_back() {
+    fn a_formatted_time_round_trips() {
         assert_eq!(parse_at(&crate::render::time::format_time(NOW + 7), 0), Some(NOW + 7));
     }
 }

@@ -17,7 +17,7 @@ pub fn run(args: &AlertsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The rules file. JSON is valid YAML, so Prometheus and its linters read it unchanged.
+/// JSON is valid YAML, so Prometheus and its linters read it unchanged.
 fn document(cluster: &Cluster, texts: &Texts) -> serde_json::Value {
     let mut rules: Vec<_> = alerts(cluster).iter().map(|a| rule(a, &cluster.name, texts)).collect();
     rules.extend(reading_alerts(cluster).iter().map(|alert| watch(alert, &cluster.name, texts)));
@@ -46,7 +46,6 @@ fn watch(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Valu
     })
 }
 
-/// The link to the alert's runbook entry.
 fn runbook(alert: &str) -> String {
     format!("docs/runbook.md#{}", report::runbook::anchor(alert))
 }
@@ -56,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_reading_alert_has_a_summary_and_a_unique_name() {
+    fn every_metric_alert_has_a_summary_and_a_unique_name() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let mut names: Vec<_> = alerts(&cluster).iter().map(Alert::name).collect();
         for language in ["en", "zh-CN"] {
@@ -75,7 +74,7 @@ mod tests {
 
     /// Runs promtool; `None` if it is not installed.
     #[expect(clippy::disallowed_methods, reason = "the judge is a program of its own")]
-    fn promtool(words: &[&str], files: &[(&str, serde_json::Value)]) -> Option<(bool, String)> {
+    fn promtool(args: &[&str], files: &[(&str, serde_json::Value)]) -> Option<(bool, String)> {
         if !without_lab::has_tool("promtool") {
             return None;
         }
@@ -83,7 +82,7 @@ mod tests {
         for (name, content) in files {
             std::fs::write(directory.path().join(name), content.to_string()).unwrap();
         }
-        let run = std::process::Command::new("promtool").args(words).current_dir(directory.path()).output();
+        let run = std::process::Command::new("promtool").args(args).current_dir(directory.path()).output();
         let run = run.unwrap();
         Some((run.status.success(), String::from_utf8_lossy(&[run.stdout, run.stderr].concat()).into_owned()))
     }
@@ -99,9 +98,9 @@ mod tests {
         }
         assert!(files.len() > 5, "{files:?}");
         let files: Vec<_> = files.iter().map(|(name, rules)| (name.as_str(), rules.clone())).collect();
-        let words: Vec<_> = ["check", "rules"].into_iter().chain(files.iter().map(|(name, _)| *name)).collect();
-        if let Some((well, said)) = promtool(&words, &files) {
-            assert!(well, "{said}");
+        let args: Vec<_> = ["check", "rules"].into_iter().chain(files.iter().map(|(name, _)| *name)).collect();
+        if let Some((succeeded, output)) = promtool(&args, &files) {
+            assert!(succeeded, "{output}");
         }
     }
 
@@ -118,14 +117,14 @@ mod tests {
         let mut series = Vec::new();
         for (cluster, up, paused) in [("well", 3, 0), ("ill", 0, 30_000_000_000_u64)] {
             for host in 1..=3 {
-                let of = format!("cluster=\"{cluster}\",instance=\"{cluster}{host}:9346\"");
-                let works = u8::from(host <= up);
+                let selector = format!("cluster=\"{cluster}\",instance=\"{cluster}{host}:9346\"");
+                let is_up = u8::from(host <= up);
                 series.push(json!({
-                    "series": format!("quorate_probe_ok{{component=\"etcd\",name=\"member\",{of}}}"),
-                    "values": format!("{works}+0x20"),
+                    "series": format!("quorate_probe_ok{{component=\"etcd\",name=\"member\",{selector}}}"),
+                    "values": format!("{is_up}+0x20"),
                 }));
                 series.push(json!({
-                    "series": format!("quorate_galera_flow_control_paused_nanoseconds_total{{{of}}}"),
+                    "series": format!("quorate_galera_flow_control_paused_nanoseconds_total{{{selector}}}"),
                     "values": format!("0+{paused}x20"),
                 }));
             }
@@ -153,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn the_standby_of_the_bootstrap_pair_may_serve_for_an_hour() {
+    fn the_bootstrap_standby_alert_fires_after_an_hour() {
         let cluster = model::parse(include_str!("../../../../examples/offline.yaml")).unwrap();
         let series = json!({ "series": "quorate_bootstrap_standby_seconds{cluster=\"demo\"}", "values": "0+60x70" });
         let at =
@@ -175,8 +174,8 @@ mod tests {
                 rule.as_object_mut().unwrap().remove("annotations");
             }
         }
-        if let Some((well, said)) = promtool(&["test", "rules", "tests.json"], &files) {
-            assert!(well, "{said}");
+        if let Some((succeeded, output)) = promtool(&["test", "rules", "tests.json"], &files) {
+            assert!(succeeded, "{output}");
         }
     }
 }

@@ -61,13 +61,15 @@ pub async fn run(args: ApplyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 
 fn suggest_next(report: &Report, file: &Path, texts: &Texts) {
     render::next::step("next-apply", file, texts);
-    let ours = report.health.components.iter().any(|c| c.component == components::kubernetes::ID);
-    let first =
+    let manages_kubernetes = report.health.components.iter().any(|c| c.component == components::kubernetes::ID);
+    let is_first_deploy =
         report.generation == 1 && report.health.capabilities.iter().any(|c| c.capability == model::Capability::Control);
-    if first && ours {
+    if is_first_deploy && manages_kubernetes {
         render::next::step("next-kubeconfig", file, texts);
     }
-    if (first && !ours) || report.health.remarks.iter().any(|note| note.code == code::PLATFORM_AWAITED) {
+    if (is_first_deploy && !manages_kubernetes)
+        || report.health.remarks.iter().any(|note| note.code == code::PLATFORM_AWAITED)
+    {
         render::next::step("next-handover", file, texts);
     }
 }

@@ -66,8 +66,8 @@ pub struct UpdateArgs {
     yes: bool,
 }
 
-pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
-    let survey = match work {
+pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
+    let survey = match action {
         Action::Status { file, verify, json } => return block_on(status(file, *verify, *json, texts)),
         Action::Uploads { file, json } => return block_on(super::uploads::list(file, *json, texts)),
         Action::Push { bundle, how, allow_older } => {
@@ -81,7 +81,7 @@ pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         Action::Switch(file) | Action::Failback(file) => {
             let (session, file) = terminal::open(file, View::default(), texts)?;
-            let survey = block_on(registry::switch(&session, &file, matches!(work, Action::Switch(_))))?;
+            let survey = block_on(registry::switch(&session, &file, matches!(action, Action::Switch(_))))?;
             render::registry::survey(&survey, texts);
             survey
         }
@@ -92,16 +92,20 @@ pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
 
 async fn status(args: &FileArgs, verify: bool, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(args, View::json(json), texts)?;
-    let seen = registry::status(&session, &file, verify).await?;
+    let survey = registry::status(&session, &file, verify).await?;
     if !json {
-        render::registry::survey(&seen, texts);
-        return Ok(exit::of_registry(&seen));
+        render::registry::survey(&survey, texts);
+        return Ok(exit::of_registry(&survey));
     }
-    let worded = |note: &Note| serde_json::json!({ "code": note.code, "args": note.args, "message": texts.note(note) });
-    let mut all = serde_json::to_value(&seen).unwrap_or_default();
-    all["faults"] =
-        seen.faults.iter().map(|(hosts, note)| serde_json::json!({ "hosts": hosts, "note": worded(note) })).collect();
-    all["remarks"] = seen.remarks.iter().map(worded).collect();
-    render::json(&all);
-    Ok(exit::of_registry(&seen))
+    let note_json =
+        |note: &Note| serde_json::json!({ "code": note.code, "args": note.args, "message": texts.note(note) });
+    let mut document = serde_json::to_value(&survey).unwrap_or_default();
+    document["faults"] = survey
+        .faults
+        .iter()
+        .map(|(hosts, note)| serde_json::json!({ "hosts": hosts, "note": note_json(note) }))
+        .collect();
+    document["remarks"] = survey.remarks.iter().map(note_json).collect();
+    render::json(&document);
+    Ok(exit::of_registry(&survey))
 }

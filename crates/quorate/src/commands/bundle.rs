@@ -82,16 +82,16 @@ fn open(path: &Path, signer: Option<&str>) -> Result<Bundle, Failure> {
     Bundle::open(path, signer).map_err(Failure::input)
 }
 
-pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
-    match work {
+pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
+    match action {
         Action::Create { recipe, output, arch, from, part_size, key } => {
-            let former = from.as_deref().map(|path| open(path, None)).transpose()?;
+            let base = from.as_deref().map(|path| open(path, None)).transpose()?;
             let key =
                 key.clone().unwrap_or_else(|| ops::Settings::from_environment().state_directory.join("bundle.key"));
-            let (made, is_trusted) = create(recipe, arch, (output, *part_size), former.as_ref(), &key, texts)?;
-            made.files().iter().for_each(|path| println!("{}", path.display()));
-            summary(&made, texts);
-            show_signer(&made, if is_trusted { "bundle-signer-trusted" } else { "bundle-signer" }, texts);
+            let (created, is_trusted) = create(recipe, arch, (output, *part_size), base.as_ref(), &key, texts)?;
+            created.files().iter().for_each(|path| println!("{}", path.display()));
+            summary(&created, texts);
+            show_signer(&created, if is_trusted { "bundle-signer-trusted" } else { "bundle-signer" }, texts);
         }
         Action::Verify { bundle, signer } => {
             if signer.as_deref().is_some_and(|signer| !signer::is_signer(signer)) {
@@ -114,23 +114,23 @@ pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
             if old.signer != new.signer {
                 render::warning(&Note::new("bundle-two-signers"), texts);
             }
-            let found = Difference::between(&old.catalogue, &new.catalogue);
+            let difference = Difference::between(&old.catalogue, &new.catalogue);
             if *json {
-                render::json(&found);
+                render::json(&difference);
             } else {
-                render::registry::difference(&found, usize::MAX, texts);
+                render::registry::difference(&difference, usize::MAX, texts);
             }
         }
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// Also returns whether a cluster file names the bundle's signer.
+/// Also returns whether a cluster file trusts the bundle's signer.
 fn create(
     path: &Path,
     architectures: &[Architecture],
     (output, part_size): (&Path, Option<u64>),
-    former: Option<&Bundle>,
+    base: Option<&Bundle>,
     key_file: &Path,
     texts: &Texts,
 ) -> Result<(Bundle, bool), Failure> {
@@ -139,7 +139,7 @@ fn create(
         recipe.platforms = architectures.iter().map(ToString::to_string).collect();
     }
     let (home, is_new) = (ops::Settings::from_environment().home, !key_file.exists());
-    if is_new && former.is_some() {
+    if is_new && base.is_some() {
         return Err(Failure::input(Note::new(code::BUNDLE_FORMER_SIGNER)));
     }
     let key = Key::load_or_create(key_file).map_err(|error| Failure::failed(error.note()))?;
@@ -149,46 +149,47 @@ fn create(
     if let Some(file) = &file {
         bundle_input::resolve_signer(file, &signer::signer_string(key.pair()), key_file, texts)?;
     }
-    let named = |variable| std::env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
-    let config = named("XDG_CONFIG_HOME").unwrap_or_else(|| home.join(".config"));
-    let helm = named("HELM_CONFIG_HOME").unwrap_or_else(|| config.join("helm"));
-    let logins = [
-        named("REGISTRY_AUTH_FILE"),
-        named("XDG_RUNTIME_DIR").map(|directory| directory.join("containers/auth.json")),
+    let env_path = |variable| std::env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
+    let config = env_path("XDG_CONFIG_HOME").unwrap_or_else(|| home.join(".config"));
+    let helm = env_path("HELM_CONFIG_HOME").unwrap_or_else(|| config.join("helm"));
+    let auth_files = [
+        env_path("REGISTRY_AUTH_FILE"),
+        env_path("XDG_RUNTIME_DIR").map(|directory| directory.join("containers/auth.json")),
         Some(format!("/run/containers/{}/auth.json", rustix::process::geteuid().as_raw()).into()),
-        Some(named("DOCKER_CONFIG").unwrap_or_else(|| home.join(".docker")).join("config.json")),
+        Some(env_path("DOCKER_CONFIG").unwrap_or_else(|| home.join(".docker")).join("config.json")),
         Some(config.join("containers/auth.json")),
-        Some(named("HELM_REGISTRY_CONFIG").unwrap_or_else(|| helm.join("registry/config.json"))),
+        Some(env_path("HELM_REGISTRY_CONFIG").unwrap_or_else(|| helm.join("registry/config.json"))),
     ];
-    let order = CreateOptions {
+    let options = CreateOptions {
         recipe: &recipe,
         cluster: file.as_ref().map(|file| &file.cluster),
         directory: path.parent().unwrap_or(Path::new("")),
         home: &home,
-        logins: &logins.into_iter().flatten().collect::<Vec<_>>(),
-        helm_repositories: &named("HELM_REPOSITORY_CONFIG").unwrap_or_else(|| helm.join("repositories.yaml")),
+        logins: &auth_files.into_iter().flatten().collect::<Vec<_>>(),
+        helm_repositories: &env_path("HELM_REPOSITORY_CONFIG").unwrap_or_else(|| helm.join("repositories.yaml")),
         output,
         part_size,
-        previous: former,
+        previous: base,
         key: &key,
         key_file,
         now_s: render::now_s(),
         on_item: &|what| eprintln!("{DIM}{what}{DIM:#}"),
         on_warning: &|note| render::warning(&note, texts),
     };
-    let is_trusted = order.cluster.is_some_and(|cluster| cluster.bootstrap.is_some());
-    builder::bundles::create(&order).map(|made| (made, is_trusted)).map_err(|mut notes| {
+    let is_trusted = options.cluster.is_some_and(|cluster| cluster.bootstrap.is_some());
+    builder::bundles::create(&options).map(|created| (created, is_trusted)).map_err(|mut notes| {
         let last = notes.pop().unwrap_or_else(|| Note::new("bundle-none"));
         notes.into_iter().for_each(|note| render::failure::show(&Failure::failed(note), texts));
-        let input = [code::BUNDLE_EXISTS, code::BUNDLE_MIRROR, code::BUNDLE_NO_PLACE, code::BUNDLE_FORMER_SIGNER];
-        if input.contains(&last.code.as_str()) { Failure::input(last) } else { Failure::failed(last) }
+        let input_errors =
+            [code::BUNDLE_EXISTS, code::BUNDLE_MIRROR, code::BUNDLE_NO_PLACE, code::BUNDLE_FORMER_SIGNER];
+        if input_errors.contains(&last.code.as_str()) { Failure::input(last) } else { Failure::failed(last) }
     })
 }
 
 fn summary(bundle: &Bundle, texts: &Texts) {
     let Catalogue { images, files, .. } = &bundle.catalogue;
     let count =
-        |kind: &str, end: &str| files.keys().filter(|path| path.starts_with(kind) && path.ends_with(end)).count();
+        |kind: &str, suffix: &str| files.keys().filter(|path| path.starts_with(kind) && path.ends_with(suffix)).count();
     let arguments = [
         ("name", bundle.name.clone()),
         ("made", clock(bundle.created_s.saturating_mul(1000))),
@@ -216,11 +217,11 @@ fn show_signer(bundle: &Bundle, message: &str, texts: &Texts) {
 fn inspect(bundle: &Bundle, json: bool, texts: &Texts) {
     let Bundle { name, created_s, signer, catalogue, platforms, left_out, .. } = bundle;
     if json {
-        let all = serde_json::json!({
+        let document = serde_json::json!({
             "name": name, "createdS": created_s, "signer": signer, "platforms": platforms,
             "images": catalogue.images, "files": catalogue.files, "sizes": catalogue.sizes, "leftOut": left_out,
         });
-        return render::json(&all);
+        return render::json(&document);
     }
     let bytes = |digest| catalogue.sizes.get(digest).copied().unwrap_or(0);
     let images =

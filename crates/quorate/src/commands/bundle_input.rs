@@ -10,7 +10,7 @@ use wire::Note;
 use crate::render;
 use crate::terminal::{self, View};
 
-/// A recipe has neither key. Lines are searched, so that a cluster file with a syntax error is reported as one.
+/// Searches the lines for `apiVersion` or `spec`, so that a cluster file with a syntax error is still recognised.
 fn is_cluster_file(text: &str) -> bool {
     let has_key =
         |key: &str| text.lines().any(|line| line.strip_prefix(key).is_some_and(|it| it.starts_with([':', '：'])));
@@ -21,19 +21,19 @@ fn is_cluster_file(text: &str) -> bool {
 pub fn read(path: &Path, texts: &Texts) -> Result<(Recipe, Option<ClusterFile>), Failure> {
     let session = terminal::session(false, View::default(), texts);
     let text = files::recipe(path)?;
-    let (written, path) = if is_cluster_file(&text) {
+    let (parsed_recipe, path) = if is_cluster_file(&text) {
         (None, path.to_owned())
     } else {
         let recipe = recipe(path, text, texts)?;
-        let Some(named) = &recipe.cluster else { return Ok((recipe, None)) };
-        let named = ops::files::expand_home(named, &session.settings.home);
-        (Some(recipe), path.parent().unwrap_or(Path::new("")).join(named))
+        let Some(cluster_path) = &recipe.cluster else { return Ok((recipe, None)) };
+        let cluster_path = ops::files::expand_home(cluster_path, &session.settings.home);
+        (Some(recipe), path.parent().unwrap_or(Path::new("")).join(cluster_path))
     };
     let mut file = terminal::load(&path, texts)?;
     if let Some(missing) = ops::platform::inputs::read(&session, &path, &mut file.cluster)? {
         return Err(missing.failure());
     }
-    let mut recipe = written.unwrap_or_else(|| Recipe::named_after(&file.cluster));
+    let mut recipe = parsed_recipe.unwrap_or_else(|| Recipe::named_after(&file.cluster));
     let absolute = std::path::absolute(&path).map_err(bundle::read_error(&path))?;
     recipe.add_cluster(&file.cluster, absolute.parent().unwrap_or(&absolute));
     if recipe.engines.is_empty() && file.cluster.engines.is_none() {
@@ -43,12 +43,12 @@ pub fn read(path: &Path, texts: &Texts) -> Result<(Recipe, Option<ClusterFile>),
 }
 
 fn recipe(path: &Path, text: String, texts: &Texts) -> Result<Recipe, Failure> {
-    let doubts = model::without_value(&text);
+    let empty_keys = model::without_value(&text);
     let recipe = model::read(&text).map_err(|problems| {
         let file = InvalidFile { path: path.to_owned(), text, problems, edited: false };
         Failure::input(Reason::InvalidFile(Box::new(file)))
     })?;
-    render::file::show_warnings(&report::warnings::doubts(&doubts, texts), texts);
+    render::file::show_warnings(&report::warnings::doubts(&empty_keys, texts), texts);
     Ok(recipe)
 }
 

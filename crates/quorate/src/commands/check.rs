@@ -15,13 +15,13 @@ use crate::terminal::{self, View};
 use crate::{exit, render};
 
 pub fn run(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    let ended = check(args, texts);
-    if let Err(failure) = &ended
+    let result = check(args, texts);
+    if let Err(failure) = &result
         && args.json
     {
         render::failure::json(failure, texts);
     }
-    ended
+    result
 }
 
 fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -32,32 +32,33 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     // Also reads the engine image that the file names. It may be missing locally and still be on the hosts.
     let source = ops::engines::source(&session, &args.engines, &file.path, &mut file.cluster)?;
     let uploads = LocalSources::read(&session, &file.path, &mut file.cluster)?;
-    let (missing_values, of_release) = ops::platform::inputs::inspect(&session, &file.path, &mut file.cluster)?;
+    let (missing_values, release_notes) = ops::platform::inputs::inspect(&session, &file.path, &mut file.cluster)?;
     for note in engines::missing(source.as_ref()) {
         render::warning(note, texts);
     }
-    let (refused, mut foreseen) = local_findings(&session, &file.cluster, texts);
-    foreseen.extend(report::end_of_life::warning(&file.cluster, time::OffsetDateTime::now_utc().date(), texts));
-    foreseen.extend(uploads.missing().map(|note| texts.note(&note)));
-    let absent = missing_values.map(|missing| missing.notes(&wire::Note::new("source-missing-here")));
-    foreseen.extend(absent.iter().flatten().chain(&of_release).map(|note| texts.note(note)));
+    let (refused, mut local_warnings) = local_findings(&session, &file.cluster, texts);
+    local_warnings.extend(report::end_of_life::warning(&file.cluster, time::OffsetDateTime::now_utc().date(), texts));
+    local_warnings.extend(uploads.missing().map(|note| texts.note(&note)));
+    let missing_notes = missing_values.map(|missing| missing.notes(&wire::Note::new("source-missing-here")));
+    local_warnings.extend(missing_notes.iter().flatten().chain(&release_notes).map(|note| texts.note(note)));
     let files = engines::files(source.as_ref()).iter();
-    let left_out = files
+    let missing_packages = files
         .map(|it| components::installed::missing_from_image(&file.cluster, &it.image))
         .find(|names| !names.is_empty());
-    foreseen.extend(left_out.map(|names| texts.get("engines-left-out", &[("packages", names.join(", "))])));
+    local_warnings
+        .extend(missing_packages.map(|names| texts.get("engines-left-out", &[("packages", names.join(", "))])));
     if args.json {
-        let mut right = serde_json::json!({ "cluster": file.cluster.name, "hosts": file.cluster.hosts.len() });
-        let warnings = [render::file::warnings(&file.cluster, texts), foreseen].concat();
+        let mut document = serde_json::json!({ "cluster": file.cluster.name, "hosts": file.cluster.hosts.len() });
+        let warnings = [render::file::warnings(&file.cluster, texts), local_warnings].concat();
         if !warnings.is_empty() {
-            right["warnings"] = warnings.into();
+            document["warnings"] = warnings.into();
         }
-        println!("{right}");
+        println!("{document}");
     } else if refused {
-        render::file::show_warnings(&foreseen, texts);
+        render::file::show_warnings(&local_warnings, texts);
         println!("{}", texts.get("file-not-deployable", &[("cluster", file.cluster.name.clone())]));
     } else {
-        render::file::show_warnings(&foreseen, texts);
+        render::file::show_warnings(&local_warnings, texts);
         render::valid_file(&file.cluster, texts);
         render::next::step("next-check", &args.file.file, texts);
     }
@@ -85,20 +86,20 @@ async fn check_hosts(
 
 /// Whether `apply` would refuse the file, and its refusals and warnings, as far as they are known without the hosts.
 fn local_findings(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<String>) {
-    let clash = components::service_clash(cluster).or_else(|| components::console_clash(cluster));
-    let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
+    let conflict = components::service_clash(cluster).or_else(|| components::console_clash(cluster));
+    let conflict = conflict.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
     let certificates = read_local(session, cluster, model::SiteCertificate::SECRETS);
-    let given = certificates.as_ref().cloned().unwrap_or_default();
-    let of_clients = ops::secrets::certificate_warnings(cluster, &given);
-    let certificate = certificates.err().and_then(|failure| Some(texts.note(failure.note()?)));
+    let provided = certificates.as_ref().cloned().unwrap_or_default();
+    let certificate_notes = ops::secrets::certificate_warnings(cluster, &provided);
+    let certificate_error = certificates.err().and_then(|failure| Some(texts.note(failure.note()?)));
     let files = check_kubernetes_files(session, cluster);
     let invalid = files.invalid.iter().map(|note| texts.note(note));
-    let reasons: Vec<_> = clash.into_iter().chain(certificate).chain(invalid).collect();
+    let reasons: Vec<_> = conflict.into_iter().chain(certificate_error).chain(invalid).collect();
     let conflicts = report::versions::conflicts(cluster);
     let refused =
         !reasons.is_empty() || conflicts.iter().any(|(severity, ..)| *severity == components::Severity::Error);
     let refusals = reasons.into_iter().map(|why| texts.get("apply-would-refuse", &[("why", why)]));
     let warnings = report::warnings::component_warnings(cluster, texts);
-    let notes = of_clients.iter().chain(&files.unreadable).map(|note| texts.note(note));
+    let notes = certificate_notes.iter().chain(&files.unreadable).map(|note| texts.note(note));
     (refused, refusals.chain(warnings).chain(notes).collect())
 }

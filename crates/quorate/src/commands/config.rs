@@ -72,9 +72,9 @@ fn login(destination: &str, source: &ConfigSource, texts: &Texts) -> Result<Logi
     let sudo_password = source.ask_sudo_password.then(|| prompt("config-sudo-question"));
     let ssh = Ssh {
         omitted: model::OmittedLogin { user: omits_user, port: omits_port, sudo_password: sudo_password.clone() },
-        bastion: bastion.map(|(own_user, socket)| Bastion {
+        bastion: bastion.map(|(bastion_user, socket)| Bastion {
             address: socket.ip().to_string(),
-            user: own_user.unwrap_or(&user).to_owned(),
+            user: bastion_user.unwrap_or(&user).to_owned(),
             port: socket.port(),
             auth: key.clone(),
             passphrase: None,
@@ -141,7 +141,7 @@ async fn diff(from: Option<u64>, to: Option<u64>, source: &ConfigSource, texts: 
     Ok(())
 }
 
-/// Empty if the texts differ at most in their line endings.
+/// Empty if the texts differ only in line endings.
 fn unified(old: &str, new: &str, old_label: &str, new_label: &str) -> String {
     let (old, new) = (old.replace("\r\n", "\n"), new.replace("\r\n", "\n"));
     similar::TextDiff::from_lines(&old, &new).unified_diff().header(old_label, new_label).to_string()
@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn line_endings_are_no_difference() {
+    fn the_diff_ignores_crlf_line_endings() {
         assert_eq!(unified("a\nb\n", "a\r\nb\r\n", "old", "new"), "");
         assert_eq!(unified("a\nb\n", "a\r\nc\r\n", "old", "new"), "--- old\n+++ new\n@@ -1,2 +1,2 @@\n a\n-b\n+c\n");
     }

@@ -41,7 +41,7 @@ pub async fn run(args: ConsoleArgs, texts: &Texts) -> Result<ExitCode, Failure> 
     }
     let listen = |kind| signal(kind).map_err(|error| Failure::failed(error.to_string()));
     let (mut interrupt, mut terminate) = (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
-    // A handler would undo `nohup`.
+    // A SIGHUP handler would defeat `nohup`.
     let mut hangup = (!ignores_hangup()).then(|| listen(SignalKind::hangup())).transpose()?;
     let (settings, port) = (crate::release::settings(), args.port.unwrap_or(0));
     let console = Console::start(args.file.clone(), settings, port, texts.clone()).await?;

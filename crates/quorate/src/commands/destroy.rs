@@ -29,8 +29,8 @@ fn kept_lines(kept: &[String], texts: &Texts) -> Vec<String> {
 }
 
 /// Prints each host's result, or with `json` only the errors. Returns whether all hosts succeeded.
-fn show(withdrawn: &UninstallResults, json: bool, texts: &Texts) -> bool {
-    for (host, outcome) in withdrawn {
+fn show(results: &UninstallResults, json: bool, texts: &Texts) -> bool {
+    for (host, outcome) in results {
         match outcome {
             Ok((removed, kept)) if !json => {
                 let arguments = [
@@ -47,7 +47,7 @@ fn show(withdrawn: &UninstallResults, json: bool, texts: &Texts) -> bool {
             Err(note) => eprintln!("{host}: {}", texts.note(note)),
         }
     }
-    withdrawn.values().all(Result::is_ok)
+    results.values().all(Result::is_ok)
 }
 
 pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
@@ -57,16 +57,16 @@ pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure>
     }
     let (session, file) = terminal::open(&args.file, View::json(args.json), texts)?;
     let name = &file.cluster.name;
-    let typed = match &args.yes {
+    let confirmation = match &args.yes {
         Some(given) => given.clone(),
         None if std::io::stdin().is_terminal() => {
             prompt::ask(&texts.get("destroy-question", &[("cluster", name.clone())]))
         }
         None => String::new(),
     };
-    let destroyed = ops::destroy::destroy(&session, &file, &typed, args.delete_data).await?;
+    let destroyed = ops::destroy::destroy(&session, &file, &confirmation, args.delete_data).await?;
     if args.json {
-        let shown: BTreeMap<_, _> = destroyed
+        let document: BTreeMap<_, _> = destroyed
             .hosts
             .iter()
             .map(|(h, o)| {
@@ -77,7 +77,7 @@ pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure>
                 (h.to_string(), value)
             })
             .collect();
-        render::json(&shown);
+        render::json(&document);
     }
     show(&destroyed.hosts, args.json, texts);
     for (host, note) in &destroyed.unreachable {
@@ -89,8 +89,8 @@ pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure>
 pub async fn clean(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let host = ops::node::NewHost::parse(&args.host)?;
     let (session, file) = terminal::open(&args.file, View::yes(args.yes), texts)?;
-    let withdrawn = ops::destroy::clean(&session, &file, &host, args.delete_data).await?;
-    if withdrawn.is_empty() {
+    let results = ops::destroy::clean(&session, &file, &host, args.delete_data).await?;
+    if results.is_empty() {
         let arguments = [("host", host.name.0), ("cluster", file.cluster.name.clone())];
         println!("{}", texts.get("node-clean-nothing", &arguments));
         if args.delete_data {
@@ -98,7 +98,7 @@ pub async fn clean(args: &CleanArgs, texts: &Texts) -> Result<ExitCode, Failure>
             println!("{}", texts.get("node-clean-data-stay", &[("path", path)]));
         }
     }
-    Ok(ExitCode::from(if show(&withdrawn, false, texts) { exit::DONE } else { exit::FAILED }))
+    Ok(ExitCode::from(if show(&results, false, texts) { exit::DONE } else { exit::FAILED }))
 }
 
 #[cfg(test)]

@@ -26,23 +26,23 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-pub fn show(carried: &ImageFile, texts: &Texts) {
-    let packages = carried.image.packages.iter().filter(|(name, p)| {
+pub fn show(file: &ImageFile, texts: &Texts) {
+    let packages = file.image.packages.iter().filter(|(name, p)| {
         !p.units.is_empty() || p.setup != Default::default() || !components::installed::in_every_image(name)
     });
     for (name, package) in packages {
         println!("{name:<28} {}", package.version);
     }
     let arguments = [
-        ("path", carried.path.display().to_string()),
-        ("architecture", carried.image.architecture.to_string()),
-        ("mib", (carried.bytes >> 20).to_string()),
-        ("digest", carried.image.digest.clone()),
-        ("signer", carried.image.signer.clone().unwrap_or_default()),
+        ("path", file.path.display().to_string()),
+        ("architecture", file.image.architecture.to_string()),
+        ("mib", (file.bytes >> 20).to_string()),
+        ("digest", file.image.digest.clone()),
+        ("signer", file.image.signer.clone().unwrap_or_default()),
     ];
     println!("{}", texts.get("engines-image", &arguments));
     println!(
         "{}",
-        texts.get(if carried.image.signer.is_some() { "engines-signed" } else { "engines-unsigned" }, &arguments)
+        texts.get(if file.image.signer.is_some() { "engines-signed" } else { "engines-unsigned" }, &arguments)
     );
 }

@@ -24,13 +24,13 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let name = HostName::from(args.host.as_str());
     file.require_hosts(std::slice::from_ref(&name))?;
     // The credentials of other hosts are not needed, and may be missing.
-    let mut alone = file.cluster.clone();
-    alone.hosts.retain(|host| host.name == name);
-    let target = ops::secrets::ssh_targets(&operator, &alone).await?.pop();
+    let mut one_host = file.cluster.clone();
+    one_host.hosts.retain(|host| host.name == name);
+    let target = ops::secrets::ssh_targets(&operator, &one_host).await?.pop();
     let target = target.ok_or_else(|| Failure::input(Note::new("host-absent").with("host", &name)))?;
     let trust = Trust::open(file.directory.join("known_hosts"), OnUnknownKey::Refuse)?;
-    let name_of_operator = &operator.settings.operator;
-    let ended = async {
+    let operator_name = &operator.settings.operator;
+    let result = async {
         let session = Connector::new(Arc::new(trust), Limits::default()).connect(&target).await?;
         let terminal = Terminal::open();
         let mut exec = match &terminal {
@@ -38,21 +38,21 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
                 let kind = std::env::var("TERM").unwrap_or_else(|_| "xterm".to_owned());
                 session
                     .exec_at_terminal(
-                        &command(&file.cluster, session.target().sudo.as_ref(), name_of_operator, &args.command),
+                        &command(&file.cluster, session.target().sudo.as_ref(), operator_name, &args.command),
                         &kind,
                         size(),
                     )
                     .await?
             }
-            None => session.exec_as_root(&command(&file.cluster, None, name_of_operator, &args.command)).await?,
+            None => session.exec_as_root(&command(&file.cluster, None, operator_name, &args.command)).await?,
         };
         // If stdout is closed, as with `head`, dropping the channel ends the remote command.
-        let ended = if forward_io(&mut exec).await { exec.wait().await } else { Exit::Status(0) };
+        let result = if forward_io(&mut exec).await { exec.wait().await } else { Exit::Status(0) };
         drop(terminal);
         let _ = std::io::stderr().write_all(exec.stderr().as_bytes());
-        Ok::<_, ssh::Error>(ended)
+        Ok::<_, ssh::Error>(result)
     };
-    match ended.await? {
+    match result.await? {
         Exit::Status(code) => Ok(ExitCode::from(u8::try_from(code).unwrap_or(exit::FAILED))),
         Exit::Signal(_) => Ok(ExitCode::from(exit::INTERRUPTED)),
         Exit::Refused => Err(Failure::failed(Note::new("ssh-commands-forbidden"))),
@@ -63,43 +63,43 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 }
 
 /// The command line for root's shell, with quoted arguments and the engine binaries on `PATH`.
-fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, operator: &str, words: &[String]) -> String {
+fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, operator: &str, args: &[String]) -> String {
     let quoted = wire::shell::quote_always;
-    // The binary is missing before the first deployment, and that of an earlier release rejects the command.
+    // The binary is missing before the first deployment, and older releases reject `record-exec`.
     let record = format!(
         "timeout 2 {} record-exec -- {} {} </dev/null >/dev/null 2>&1",
         wire::PROGRAM,
         quoted(operator),
-        quoted(program_name(words))
+        quoted(program_name(args))
     );
     let shell = ["${SHELL:-sh}".to_owned()];
-    let words: Vec<_> = match words {
+    let args: Vec<_> = match args {
         [] => shell.to_vec(),
         // As with ssh, a single argument that contains spaces is a shell command.
         [line] if line.contains(char::is_whitespace) => vec!["sh".to_owned(), "-c".to_owned(), quoted(line)],
-        words => words.iter().map(|w| quoted(w)).collect(),
+        args => args.iter().map(|w| quoted(w)).collect(),
     };
     let settings: Vec<_> =
         components::etcdctl_environment(cluster).into_iter().map(|(name, value)| format!("{name}={value}")).collect();
     let path = format!("PATH=\"{}:$PATH:/usr/sbin:/sbin\"", wire::engines::PROGRAMS);
     // Database clients take their input encoding from the locale.
     let inner =
-        format!("{record}; export {path} LANG=\"${{LANG:-C.UTF-8}}\" {}; exec {}", settings.join(" "), words.join(" "));
+        format!("{record}; export {path} LANG=\"${{LANG:-C.UTF-8}}\" {}; exec {}", settings.join(" "), args.join(" "));
     // If sudo needs a password, it prompts on the terminal.
     format!("{}sh -c {}", if sudo.is_some() { "sudo " } else { "" }, quoted(&inner))
 }
 
-/// All that the history shows of a command, because arguments and variable assignments can contain secrets.
-fn program_name(words: &[String]) -> &str {
-    let first = words.first().and_then(|word| word.split_whitespace().next());
+/// The history records only the program name, because arguments and variable assignments can contain secrets.
+fn program_name(args: &[String]) -> &str {
+    let first = args.first().and_then(|arg| arg.split_whitespace().next());
     first.filter(|name| name.chars().all(|c| c.is_ascii_alphanumeric() || "/._+-".contains(c))).unwrap_or("sh")
 }
 
 /// Forwards stdin and stdout until the command ends. Returns `false` if the local stdout is closed.
 async fn forward_io(exec: &mut Exec) -> bool {
     let mut resized = signal(SignalKind::window_change()).ok();
-    let (mut input, mut open) = (read_stdin(), true);
-    let mut printed = vec![0; 32 << 10];
+    let (mut input, mut is_input_open) = (read_stdin(), true);
+    let mut buffer = vec![0; 32 << 10];
     let mut output = std::io::stdout();
     loop {
         let size_changes = async {
@@ -109,19 +109,19 @@ async fn forward_io(exec: &mut Exec) -> bool {
             }
         };
         tokio::select! {
-            read = exec.stdout.read(&mut printed) => match read {
+            read = exec.stdout.read(&mut buffer) => match read {
                 Ok(count) if count > 0 => {
-                    let text = printed.get(..count).unwrap_or_default();
+                    let text = buffer.get(..count).unwrap_or_default();
                     if output.write_all(text).and_then(|()| output.flush()).is_err() {
                         return false;
                     }
                 }
                 _ => return true,
             },
-            typed = input.recv(), if open => match typed {
-                Some(text) => open = exec.stdin.write_all(&text).await.is_ok(),
+            chunk = input.recv(), if is_input_open => match chunk {
+                Some(text) => is_input_open = exec.stdin.write_all(&text).await.is_ok(),
                 None => {
-                    open = false;
+                    is_input_open = false;
                     let _ = exec.stdin.shutdown().await;
                 }
             },
@@ -178,11 +178,11 @@ mod tests {
     #[test]
     fn arguments_reach_the_host_unchanged() {
         let cluster = model::parse(model::preset(model::Preset::Single)).unwrap();
-        let words = ["mariadb", "-e", "SELECT 'a b'; $(reboot)"].map(str::to_owned);
+        let args = ["mariadb", "-e", "SELECT 'a b'; $(reboot)"].map(str::to_owned);
         let inner = |command: String| command.strip_prefix("sh -c '").unwrap().replace(r"'\''", "'");
-        let typed = inner(command(&cluster, None, "ann@desk", &words));
-        assert!(typed.ends_with(r"exec 'mariadb' '-e' 'SELECT '\''a b'\''; $(reboot)''"), "{typed}");
-        assert!(command(&cluster, Some(&Sudo::NoPassword), "ann@desk", &words).starts_with("sudo sh -c '"));
+        let script = inner(command(&cluster, None, "ann@desk", &args));
+        assert!(script.ends_with(r"exec 'mariadb' '-e' 'SELECT '\''a b'\''; $(reboot)''"), "{script}");
+        assert!(command(&cluster, Some(&Sudo::NoPassword), "ann@desk", &args).starts_with("sudo sh -c '"));
         assert!(command(&cluster, None, "ann@desk", &[]).ends_with("exec ${SHELL:-sh}'"));
     }
 

@@ -51,13 +51,13 @@ pub enum Kind {
     F5,
 }
 
-pub fn run(what: &Export, texts: &Texts) -> Result<ExitCode, Failure> {
+pub fn run(export: &Export, texts: &Texts) -> Result<ExitCode, Failure> {
     let (Export::Prometheus { file }
     | Export::Grafana { file }
     | Export::Balancer { file, .. }
-    | Export::StorageClass { file, .. }) = what;
+    | Export::StorageClass { file, .. }) = export;
     let cluster = terminal::load(file, texts)?.cluster;
-    let text = match what {
+    let text = match export {
         Export::Prometheus { .. } => Ok(report::monitoring::prometheus(&cluster, texts)),
         Export::Grafana { .. } => Ok(format!("{:#}\n", report::monitoring::grafana(&cluster, texts))),
         Export::Balancer { kind: Kind::Haproxy, .. } => components::export(&cluster, Balancer::Haproxy),

@@ -16,12 +16,12 @@ use crate::{exit, output};
 
 pub async fn run(args: LogsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let (component, file) = match args.component {
-        Some(word) if is_cluster_file(&word) && args.file.file == Path::new("cluster.yaml") => {
-            (None, FileArgs { file: word.into(), ..args.file })
+        Some(arg) if is_cluster_file(&arg) && args.file.file == Path::new("cluster.yaml") => {
+            (None, FileArgs { file: arg.into(), ..args.file })
         }
         component => (component, args.file),
     };
-    let hosts = args.host.into_iter().flat_map(|listed| listed.0).map(HostName).collect();
+    let hosts = args.host.into_iter().flat_map(|list| list.0).map(HostName).collect();
     let filter = LogFilter { component, hosts, since_ms: args.since, until_ms: args.until, lines: args.lines };
     let (session, file) = terminal::open(&file, View::json(args.json), texts)?;
     if args.follow {
@@ -38,9 +38,10 @@ pub async fn run(args: LogsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 }
 
 /// Both positional arguments are optional, so a single one may be either. A file named like a component needs `./`.
-fn is_cluster_file(word: &str) -> bool {
-    let is_yaml = Path::new(word).extension().is_some_and(|it| ["yaml", "yml", "json"].iter().any(|own| it == *own));
-    is_yaml || word == "-" || word.starts_with('.') || (word.contains('/') && !word.starts_with("service/"))
+fn is_cluster_file(arg: &str) -> bool {
+    let is_yaml =
+        Path::new(arg).extension().is_some_and(|it| ["yaml", "yml", "json"].iter().any(|extension| it == *extension));
+    is_yaml || arg == "-" || arg.starts_with('.') || (arg.contains('/') && !arg.starts_with("service/"))
 }
 
 #[cfg(test)]

@@ -51,7 +51,7 @@ async fn force_enter(
     Ok(())
 }
 
-/// `purpose` is the one that the operator named; the other one ends too.
+/// Ends both maintenance and drain. `purpose` only selects the messages.
 pub async fn exit(hosts: &[String], args: &FileArgs, purpose: Purpose, texts: &Texts) -> Result<(), Failure> {
     let names = super::hosts::names(hosts, &args.file)?;
     let (session, file) = terminal::open(args, View::default(), texts)?;

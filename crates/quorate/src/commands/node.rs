@@ -73,13 +73,13 @@ fn options(args: &RemovalArgs, engines: Vec<PathBuf>) -> RemoveOptions {
     RemoveOptions { lost, delete_data, keep_authorities, unattended: yes, run }
 }
 
-async fn add(typed: &[String], roles: &[String], args: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
+async fn add(specs: &[String], roles: &[String], args: &FileArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let roles = ops::node::parse_roles(roles)?;
-    if let Some(second) = args.file.to_str().filter(|word| NewHost::parse(word).is_ok() && !args.file.exists()) {
-        return Err(Failure::input(Note::new("node-commas").with("first", typed.join(",")).with("second", second)));
+    if let Some(second) = args.file.to_str().filter(|arg| NewHost::parse(arg).is_ok() && !args.file.exists()) {
+        return Err(Failure::input(Note::new("node-commas").with("first", specs.join(",")).with("second", second)));
     }
     let (session, file) = terminal::open(args, View::default(), texts)?;
-    let hosts = typed.iter().map(|host| NewHost::parse(host)).collect::<Result<Vec<_>, _>>()?;
+    let hosts = specs.iter().map(|host| NewHost::parse(host)).collect::<Result<Vec<_>, _>>()?;
     let (next, planned) = ops::node::add(&session, &file, &hosts, &roles).await?;
     plan::show(&next, &planned, false, true, texts)?;
     eprintln!("{}", texts.get("node-added", &[("path", file.path.display().to_string())]));

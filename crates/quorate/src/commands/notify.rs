@@ -20,7 +20,7 @@ pub fn watch(file: &Path, texts: &Texts) -> Result<ExitCode, Failure> {
     let secrets = ops::secrets::read_local(&session, &file.cluster, model::Channel::SECRETS)?;
     let (messages, holder) = (notification_texts(&file.cluster), session.settings.lock_holder());
     let machine = holder.rsplit('@').next().unwrap_or_default();
-    let begins = |hosts: &str| println!("{}", texts.get("watch-begins", &[("hosts", hosts.to_owned())]));
-    notify::watch(&file.cluster, &secrets, &|note| messages.note(note), machine, begins).map_err(Failure::failed)?;
+    let on_start = |hosts: &str| println!("{}", texts.get("watch-begins", &[("hosts", hosts.to_owned())]));
+    notify::watch(&file.cluster, &secrets, &|note| messages.note(note), machine, on_start).map_err(Failure::failed)?;
     Ok(ExitCode::SUCCESS)
 }

@@ -1,4 +1,4 @@
-//! `quorate plan`: what `apply` would change.
+//! `quorate plan`: shows the changes that `apply` would make.
 
 use std::process::ExitCode;
 

@@ -75,9 +75,9 @@ pub async fn run(action: Action, texts: &Texts) -> Result<ExitCode, Failure> {
             }
         }
         Action::Restore(mut args) => {
-            // Both positional arguments are optional, and no set has such a name.
-            let is_only = args.file.file.as_os_str() == "cluster.yaml";
-            if let Some(path) = args.set.take_if(|word| is_only && word.contains(['.', '/'])) {
+            // Both positional arguments are optional, and set names contain no dot or slash.
+            let is_default_file = args.file.file.as_os_str() == "cluster.yaml";
+            if let Some(path) = args.set.take_if(|arg| is_default_file && arg.contains(['.', '/'])) {
                 args.file.file = path.into();
             }
             let (session, file) = terminal::open(&args.file, View { yes: args.yes, ..View::json(args.json) }, texts)?;

@@ -17,7 +17,6 @@ use wire::Note;
 use crate::args::SurviveArgs;
 use crate::{exit, render, terminal};
 
-/// The maximum number of cut sets to list.
 const MAX_CUT_SETS: usize = 200;
 /// The default maximum order of the listed cut sets.
 const DEFAULT_ORDER: usize = 2;
@@ -36,9 +35,8 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         return Ok(ExitCode::SUCCESS);
     }
     let order = args.order.map(usize::from);
-    let question =
-        SurveyOptions { order: order.unwrap_or(DEFAULT_ORDER), most: MAX_CUT_SETS, without: without.clone() };
-    let survey = survey(&cluster, &question).map_err(failed)?;
+    let options = SurveyOptions { order: order.unwrap_or(DEFAULT_ORDER), most: MAX_CUT_SETS, without: without.clone() };
+    let survey = survey(&cluster, &options).map_err(failed)?;
     if let Some(path) = &args.html {
         let page = report::survive::page(&cluster, &survey, &trees(&cluster, &without)?, texts);
         files::write_html(path, &page)?;
@@ -83,11 +81,12 @@ fn trees(cluster: &Cluster, without: &[HostName]) -> Result<Vec<(components::Cap
     components::capabilities(cluster)
         .into_iter()
         .map(|(capability, rule)| {
-            let left = |_: &str, host: &HostName| !without.contains(host);
+            let is_up = |_: &str, host: &HostName| !without.contains(host);
             // As in the survey, a group that has lost its quorum cannot shrink its membership.
-            let rule = if rule.holds(Losses::AtOnce, &left) { rule.as_settled(&left) } else { rule };
-            let (at_once, all) = (Losses::AtOnce, Granularity::Everything);
-            let tree = capability_tree(cluster, capability.id(), &rule, without, at_once, all).map_err(failed)?;
+            let rule = if rule.holds(Losses::AtOnce, &is_up) { rule.as_settled(&is_up) } else { rule };
+            let (losses, granularity) = (Losses::AtOnce, Granularity::Everything);
+            let tree =
+                capability_tree(cluster, capability.id(), &rule, without, losses, granularity).map_err(failed)?;
             Ok((capability, tree))
         })
         .collect()
@@ -112,8 +111,8 @@ struct TopReport {
 
 fn open_psa(models: &[&Path], args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let read = |path: &&Path| Ok((path.display().to_string(), files::open_psa(path)?));
-    let texts_of = models.iter().map(read).collect::<Result<Vec<_>, Failure>>()?;
-    let sources: Vec<Source<'_>> = texts_of.iter().map(|(name, text)| Source { name, text }).collect();
+    let contents = models.iter().map(read).collect::<Result<Vec<_>, Failure>>()?;
+    let sources: Vec<Source<'_>> = contents.iter().map(|(name, text)| Source { name, text }).collect();
     let model =
         survival::open_psa::read(&sources, Options::default()).map_err(|error| Failure::input(error.to_string()))?;
     let order = args.order.map(usize::from);
@@ -171,7 +170,7 @@ mod tests {
     #[test]
     fn host_lists_accept_common_separators() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let of = |lists: &[&str]| {
+        let parse = |lists: &[&str]| {
             let lists: Vec<String> = lists.iter().map(|list| (*list).to_owned()).collect();
             hosts(&cluster, &lists).ok().map(|found| found.into_iter().map(|h| h.0).collect::<Vec<_>>())
         };
@@ -179,10 +178,10 @@ mod tests {
         for lists in
             [&["node1,node2"][..], &["node1, node2"], &["node1，node2"], &["node1,node2,"], &["node1", "node2"]]
         {
-            assert_eq!(of(lists), both, "{lists:?}");
+            assert_eq!(parse(lists), both, "{lists:?}");
         }
-        assert_eq!(of(&[]), Some(vec![]));
+        assert_eq!(parse(&[]), Some(vec![]));
         // An empty shell variable is an error.
-        assert_eq!((of(&[""]), of(&["node9"])), (None, None));
+        assert_eq!((parse(&[""]), parse(&["node9"])), (None, None));
     }
 }

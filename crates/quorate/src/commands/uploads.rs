@@ -26,23 +26,23 @@ struct Listed<'u> {
 
 /// Omits the per-platform manifests of an index, unless they are tagged.
 fn listed(uploads: &Uploads) -> Vec<Listed<'_>> {
-    let (mut tags, mut parts) = (BTreeMap::<_, Vec<_>>::new(), BTreeSet::new());
-    for (name, is) in uploads.live() {
+    let (mut tags, mut platform_manifests) = (BTreeMap::<_, Vec<_>>::new(), BTreeSet::new());
+    for (name, upload) in uploads.live() {
         let (repository, tag) = Image::split(name);
-        tags.entry((repository, &is.image.manifest)).or_default().extend(tag);
-        parts.extend(is.image.platforms.iter().map(|digest| (repository, digest)));
+        tags.entry((repository, &upload.image.manifest)).or_default().extend(tag);
+        platform_manifests.extend(upload.image.platforms.iter().map(|digest| (repository, digest)));
     }
     let pinned = uploads.0.iter().filter(|(name, _)| Image::split(name).1.is_none());
-    let mut all = Vec::new();
-    for (name, is, uploaded_ms) in pinned.filter_map(|(name, it)| Some((name, it.is.as_ref()?, it.at_ms))) {
-        let key = (Image::split(name).0, &is.image.manifest);
-        if is.tagged || !parts.contains(&key) {
+    let mut images = Vec::new();
+    for (name, upload, uploaded_ms) in pinned.filter_map(|(name, it)| Some((name, it.is.as_ref()?, it.at_ms))) {
+        let key = (Image::split(name).0, &upload.image.manifest);
+        if upload.tagged || !platform_manifests.contains(&key) {
             let tags = tags.remove(&key).unwrap_or_default();
-            all.push(Listed { name, tags, bytes: is.sizes.values().sum(), uploaded_ms });
+            images.push(Listed { name, tags, bytes: upload.sizes.values().sum(), uploaded_ms });
         }
     }
-    all.sort_by_key(|image| (Image::split(image.name).0, image.uploaded_ms));
-    all
+    images.sort_by_key(|image| (Image::split(image.name).0, image.uploaded_ms));
+    images
 }
 
 pub async fn list(args: &FileArgs, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {

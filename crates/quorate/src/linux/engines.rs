@@ -29,8 +29,8 @@ pub fn build_engines(args: &EnginesBuildArgs, texts: &Texts) -> Result<(), Failu
     eprintln!("{}", texts.plain("engines-building"));
     let recipe =
         Recipe { release: *release, architecture, sources: sources.as_deref(), key: &key, clusters: &clusters };
-    let made = builder::engines::build(output, &recipe).map_err(failed)?;
-    show(&made, texts);
+    let image = builder::engines::build(output, &recipe).map_err(failed)?;
+    show(&image, texts);
     render::next::step("next-engines", output, texts);
     Ok(())
 }

@@ -47,7 +47,7 @@ pub enum ServiceHook {
 
 pub fn run_service_hook(hook: &ServiceHook) -> Result<ExitCode, Failure> {
     log();
-    let done = match hook {
+    let result = match hook {
         ServiceHook::Starting { name } => hooks::starting(name),
         ServiceHook::Started { name } => hooks::started(name),
         ServiceHook::Stopping { name, seconds, ports } => hooks::stopping(name, ports, Duration::from_secs(*seconds)),
@@ -64,7 +64,7 @@ pub fn run_service_hook(hook: &ServiceHook) -> Result<ExitCode, Failure> {
         ServiceHook::EtcdMonitor { unit } => integrity::monitor(unit),
         ServiceHook::GaleraStarting => host_database::galera::starting(),
     };
-    done.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::failed(error.note()))
+    result.map(|()| ExitCode::SUCCESS).map_err(|error| Failure::failed(error.note()))
 }
 
 #[derive(Debug, Subcommand)]

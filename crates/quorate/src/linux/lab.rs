@@ -1,4 +1,4 @@
-//! `quorate lab`: test hosts on this machine, and faults from outside them.
+//! `quorate lab`: creates test hosts on this machine, and injects faults into them.
 //!
 //! This module only translates arguments into calls to the `lab` crate. The caller reads the cluster file that `--file`
 //! names, and passes it in.
@@ -167,7 +167,7 @@ impl LabArgs {
 pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> {
     let site = Site::from_env();
     let open = || Lab::open(&site, &args.name);
-    let together = |hosts: &[String], act: fn(&mut Lab, &[&str]) -> lab::Result<()>| {
+    let on_hosts = |hosts: &[String], act: fn(&mut Lab, &[&str]) -> lab::Result<()>| {
         act(&mut open()?, &hosts.iter().map(String::as_str).collect::<Vec<_>>())
     };
     match &args.action {
@@ -210,10 +210,10 @@ pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> 
             let code = open()?.exec_attached(host, &argv)?;
             return Ok(ExitCode::from(u8::try_from(code).unwrap_or(1)));
         }
-        Action::Kill { hosts } => together(hosts, Lab::kill_all)?,
-        Action::Start { hosts } => together(hosts, Lab::start_all)?,
-        Action::Pause { hosts } => together(hosts, Lab::pause_all)?,
-        Action::Resume { hosts } => together(hosts, Lab::resume_all)?,
+        Action::Kill { hosts } => on_hosts(hosts, Lab::kill_all)?,
+        Action::Start { hosts } => on_hosts(hosts, Lab::start_all)?,
+        Action::Pause { hosts } => on_hosts(hosts, Lab::pause_all)?,
+        Action::Resume { hosts } => on_hosts(hosts, Lab::resume_all)?,
         Action::Cut { side, network: Some(network), unplug, .. } => {
             let mut lab = open()?;
             lab_networks::cuts(&lab, side, network, &[*unplug])?.into_iter().try_for_each(|cut| lab.cut(cut))?;

@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cluster_file_gives_the_lab_its_networks() {
+    fn lab_networks_are_derived_from_the_cluster_file() {
         let example = model::preset(model::Preset::Networks);
         let networks = |text: &str| of_cluster(&model::parse(text).unwrap());
         let summary = |spec: &NetworkSpec| format!("{} {}", spec.name, spec.hosts.as_ref().unwrap()[2].address);

@@ -1,6 +1,6 @@
 //! The commands that need Linux: the lab, `engines build`, and everything that runs on hosts.
 //!
-//! No other module may use the Linux-only crates. On other systems, `unavailable.rs` takes the place of this module.
+//! No other module may use the Linux-only crates. On other systems, `unavailable.rs` replaces this module.
 
 mod daemons;
 mod engines;
@@ -25,15 +25,16 @@ pub use self::hooks::{
 pub use self::lab::LabArgs;
 use crate::terminal;
 
-/// Answers `quorate verdict NAME` without the argument parser; `None` for any other command line.
-pub fn answer_verdict(words: &[OsString]) -> Option<ExitCode> {
-    let [_, verdict, name] = words else { return None };
-    (verdict == "verdict").then(|| agent::query_verdict(&name.to_string_lossy()))
+/// Runs `quorate verdict NAME`, keepalived's health check, without clap. `None` for any other command line.
+pub fn answer_verdict(args: &[OsString]) -> Option<ExitCode> {
+    let [_, command, name] = args else { return None };
+    (command == "verdict").then(|| agent::query_verdict(&name.to_string_lossy()))
 }
 
-/// The same for `quorate helper`, which every command starts on every host.
-pub fn serve_helper(words: &[OsString]) -> Option<ExitCode> {
-    matches!(words, [_, command] if command == "helper").then(host::helper::serve)
+/// Runs `quorate helper` without clap, because every command starts it on every host. `None` for any other command
+/// line.
+pub fn serve_helper(args: &[OsString]) -> Option<ExitCode> {
+    matches!(args, [_, command] if command == "helper").then(host::helper::serve)
 }
 
 /// Runs `quorate lab`, after loading the cluster file if it names one.
@@ -45,7 +46,6 @@ pub fn run_lab(args: LabArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     self::lab::run(args, cluster.as_ref()).map_err(|e| Failure::failed(e.to_string()))
 }
 
-/// The lab into which a drill injects its faults.
 pub fn open_lab(name: &str) -> Result<Box<dyn drill::Lab>, Failure> {
     let opened = ::lab::Lab::open(&::lab::Site::from_env(), name).map_err(|error| Failure::input(error.to_string()))?;
     Ok(Box::new(lab_faults::LocalLab(opened)))

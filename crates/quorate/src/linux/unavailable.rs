@@ -1,4 +1,4 @@
-//! Replaces the `linux` module on other systems. Visible commands refuse, and the hidden ones of hosts do not exist.
+//! Replaces the `linux` module on other systems. Visible commands fail, and the hidden host commands do not exist.
 
 use std::ffi::OsString;
 use std::process::ExitCode;

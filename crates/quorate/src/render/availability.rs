@@ -35,7 +35,7 @@ fn row(row: &Availability, texts: &Texts) -> Vec<String> {
         if_observed(duration_text(row.down_ms)),
         if_observed(predicted_ms.unwrap_or_else(|| "-".to_owned())),
         percent(row.observed),
-        // A tiny unavailability is lost in the subtraction from 1.
+        // A tiny unavailability rounds to 1, which must not be shown as 100%.
         percent(row.predicted.map(|share| share.min(0.999_999_9))),
         duration_text(row.unknown_ms),
     ]

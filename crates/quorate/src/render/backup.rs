@@ -27,7 +27,7 @@ fn age(seconds: i64, texts: &Texts) -> String {
     texts.get(id, &[("value", value.max(0).to_string())])
 }
 
-/// Backups of the shared files.
+/// Lists the backups of the shared storage.
 pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
     if backups.is_empty() {
         return println!("{}", texts.plain("files-list-empty"));
@@ -41,7 +41,7 @@ pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
         };
         let missed = backup.verified.filter(|seen| seen.missed > 0);
         let missed = missed.map(|seen| texts.get("files-missed", &[("count", seen.missed.to_string())]));
-        let said: Vec<_> = [verified]
+        let remarks: Vec<_> = [verified]
             .into_iter()
             .chain(missed)
             .chain(backup.of_another.then(|| texts.plain("backup-of-another")))
@@ -50,7 +50,7 @@ pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
             backup.name.clone(),
             age(now_s - backup.begun_s, texts),
             bytes,
-            said.join(&texts.plain("page-semicolon")),
+            remarks.join(&texts.plain("page-semicolon")),
         ]);
     }
     for (index, line) in table(&rows).iter().enumerate() {
@@ -59,7 +59,6 @@ pub fn files(backups: &[ListedFiles], now_s: i64, texts: &Texts) {
     }
 }
 
-/// The backup sets of the platform.
 pub fn sets(sets: &[BackupSet], now_s: i64, texts: &Texts) {
     if sets.is_empty() {
         return println!("{}", texts.plain("platform-sets-empty"));
@@ -87,7 +86,7 @@ pub fn sets(sets: &[BackupSet], now_s: i64, texts: &Texts) {
     }
 }
 
-/// Every backup, oldest first.
+/// Lists the database backups, oldest first, and the archived binary logs.
 pub fn list(backups: &[ListedBackup], binlogs: &[BinlogSpan], now_s: i64, texts: &Texts) {
     if backups.is_empty() {
         println!("{}", texts.plain("backup-list-empty"));
@@ -132,12 +131,12 @@ pub fn list(backups: &[ListedBackup], binlogs: &[BinlogSpan], now_s: i64, texts:
     }
 }
 
-/// Snapshots of etcd: how many there are, and the latest.
+/// Prints the number of etcd snapshots, and the latest one.
 pub fn snapshots(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
     for of_another in [false, true] {
-        let mut of = snapshots.iter().filter(|s| s.of_another == of_another);
-        let count = of.clone().count().to_string();
-        if let Some(latest) = of.next_back() {
+        let mut matching = snapshots.iter().filter(|s| s.of_another == of_another);
+        let count = matching.clone().count().to_string();
+        if let Some(latest) = matching.next_back() {
             let arguments =
                 [("count", count), ("name", latest.name.clone()), ("age", age(now_s - latest.taken_s, texts))];
             let id = if of_another { "snapshot-list-of-another" } else { "snapshot-list" };
@@ -146,7 +145,6 @@ pub fn snapshots(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
     }
 }
 
-/// Snapshots of etcd, a line each.
 pub fn every_snapshot(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
     if snapshots.is_empty() {
         return println!("{}", texts.plain("snapshot-list-empty"));
@@ -163,14 +161,13 @@ pub fn every_snapshot(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
     }
 }
 
-/// A backup that was just taken.
 pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) {
     for line in report::backup::taken(backup, removed, texts) {
         if line.tone == Tone::Plain { println!("{DIM}{line}{DIM:#}") } else { println!("{}", with_symbol(&line)) }
     }
 }
 
-/// The contents of a restored instance.
+/// Prints the schemas of a restored instance, and the result of the restore.
 pub fn restored(restored: &Restored, texts: &Texts) {
     let mut rows = vec![
         ["restore-column-schema", "restore-column-tables", "restore-column-rows"].map(|c| texts.plain(c)).to_vec(),
@@ -182,7 +179,6 @@ pub fn restored(restored: &Restored, texts: &Texts) {
     restored_remarks(restored, texts);
 }
 
-/// The result of a restore without its table of schemas.
 pub fn restored_remarks(restored: &Restored, texts: &Texts) {
     for line in report::backup::restored(restored, texts) {
         if line.tone == Tone::Plain { println!("  {line}") } else { println!("{}", with_symbol(&line)) }
@@ -208,9 +204,9 @@ impl BackupProgress {
     }
 
     pub fn show(&mut self, host: &HostName, stage: &str, (bytes, total): (u64, Option<u64>), texts: &Texts) {
-        let words = texts.plain(&format!("backup-stage-{stage}"));
+        let label = texts.plain(&format!("backup-stage-{stage}"));
         let done = if bytes == 0 { String::new() } else { format!("  {}", texts.note(&bytes_of(bytes, total))) };
-        let line = format!("{host}: {words}{done}");
+        let line = format!("{host}: {label}{done}");
         if self.timer.is_due() {
             eprintln!("{line}");
         }
@@ -231,7 +227,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sizes_and_ages_are_readable() {
+    fn sizes_and_ages_use_the_largest_suitable_unit() {
         assert_eq!(
             [0, 1023, 1024, 5 << 20, (3 << 30) / 2].map(size),
             ["0 B", "1023 B", "1.0 KiB", "5.0 MiB", "1.5 GiB"]

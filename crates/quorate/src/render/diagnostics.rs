@@ -114,7 +114,7 @@ pub fn print_json(value: &Value) {
     println!("{}", escape_json(&format!("{value:#}")));
 }
 
-/// JSON must escape only the ASCII control characters below the space, but terminals also obey others.
+/// Also escapes the control characters that JSON permits but terminals interpret, such as C1 and bidi controls.
 fn escape_json(json: &str) -> String {
     let mut escaped = String::with_capacity(json.len());
     for c in json.chars() {
@@ -134,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_cannot_drive_the_terminal_or_forge_a_line() {
+    fn log_messages_cannot_inject_escape_sequences_or_forge_lines() {
         let message = "主\u{1b}]0;x\u{7}\u{9b}2J\u{202e}\u{7f}\nforged".to_owned();
         let entry = LogEntry { at_ms: 0, unit: "a.service".into(), pid: Some(7), priority: Some(6), message };
         let line = LogLine { host: "node1".into(), entry };

@@ -23,34 +23,34 @@ fn untested(not_tested: &[NotTested], texts: &Texts) {
         return;
     }
     println!("{WARN}{}{WARN:#}", texts.get("page-drill-not-tested", &[("count", not_tested.len().to_string())]));
-    for one in not_tested {
-        println!("  {}  {DIM}{}{DIM:#}", one.what, texts.note(&one.why));
+    for skipped in not_tested {
+        println!("  {}  {DIM}{}{DIM:#}", skipped.what, texts.note(&skipped.why));
     }
 }
 
 pub fn report(report: &Report, texts: &Texts) {
-    let mut asked: Vec<_> =
+    let mut capabilities: Vec<_> =
         report.trials.iter().flat_map(|t| &t.prediction.capabilities).map(|p| p.capability).collect();
-    asked.sort_unstable();
-    asked.dedup();
+    capabilities.sort_unstable();
+    capabilities.dedup();
     let mut rows = vec![vec![texts.plain("column-fault")]];
-    rows[0].extend(asked.iter().map(|c| words::capability(texts, *c)));
+    rows[0].extend(capabilities.iter().map(|c| words::capability(texts, *c)));
     rows[0].push(texts.plain("column-whole-after"));
     for trial in &report.trials {
         let mut row = vec![trial.prediction.trial.name.clone()];
-        for capability in &asked {
-            let (promise, seen) = predicted_and_observed(trial, *capability);
+        for capability in &capabilities {
+            let (predicted, seen) = predicted_and_observed(trial, *capability);
             let gap = seen.and_then(|s| s.gap_ms).map(|ms| format!(" ({})", numbers::milliseconds(ms)));
             let seen = seen.map_or_else(|| "-".to_owned(), |s| describe_observation(s.observed, texts));
-            row.push(format!("{} / {seen}{}", describe_prediction(promise, texts), gap.unwrap_or_default()));
+            row.push(format!("{} / {seen}{}", describe_prediction(predicted, texts), gap.unwrap_or_default()));
         }
-        let whole = trial.observation.as_ref().and_then(|o| o.whole_after_ms);
-        row.push(whole.map_or_else(|| "-".to_owned(), |ms| numbers::milliseconds(ms as f64)));
+        let recovery_ms = trial.observation.as_ref().and_then(|o| o.whole_after_ms);
+        row.push(recovery_ms.map_or_else(|| "-".to_owned(), |ms| numbers::milliseconds(ms as f64)));
         rows.push(row);
     }
     println!("\n{DIM}{}{DIM:#}", texts.plain("drill-columns"));
-    for (place, line) in table(&rows).into_iter().enumerate() {
-        match place.checked_sub(1).and_then(|p| report.trials.get(p)).map(|t| &t.outcome) {
+    for (index, line) in table(&rows).into_iter().enumerate() {
+        match index.checked_sub(1).and_then(|p| report.trials.get(p)).map(|t| &t.outcome) {
             None => println!("{BOLD}{line}{BOLD:#}"),
             Some(Outcome::Passed) => println!("{line}"),
             Some(Outcome::Failed) => println!("{BAD}{line}{BAD:#}"),
@@ -63,8 +63,7 @@ pub fn report(report: &Report, texts: &Texts) {
     println!("{style}{}{style:#}", summary::verdict(report, texts));
 }
 
-/// The progress of a trial.
-pub fn moment(moment: &ProgressEvent, texts: &Texts) {
-    let indent = if matches!(moment, ProgressEvent::Begins { .. }) { "" } else { "  " };
-    eprintln!("{indent}{}", with_symbol(&summary::progress_line(moment, texts)));
+pub fn moment(event: &ProgressEvent, texts: &Texts) {
+    let indent = if matches!(event, ProgressEvent::Begins { .. }) { "" } else { "  " };
+    eprintln!("{indent}{}", with_symbol(&summary::progress_line(event, texts)));
 }

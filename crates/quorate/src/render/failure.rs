@@ -36,18 +36,20 @@ pub fn show(failure: &Failure, texts: &Texts) {
     }
 }
 
-/// What `--json` prints instead of a result.
+/// Prints the failure as JSON, in place of a result.
 pub fn json(failure: &Failure, texts: &Texts) {
-    let of = |host: Option<&str>, note: &Note| serde_json::json!({ "host": host, "code": note.code, "args": note.args, "message": texts.note(note) });
+    let entry = |host: Option<&str>, note: &Note| serde_json::json!({ "host": host, "code": note.code, "args": note.args, "message": texts.note(note) });
     let errors = match &failure.reason {
         Reason::Text(text) => vec![serde_json::json!({ "message": text })],
-        Reason::Note(note) | Reason::StaleFile { note, .. } => vec![of(None, note)],
-        Reason::Notes(notes) => notes.iter().map(|note| of(None, note)).collect(),
-        Reason::Host(host, note) => vec![of(Some(host.as_str()), note)],
+        Reason::Note(note) | Reason::StaleFile { note, .. } => vec![entry(None, note)],
+        Reason::Notes(notes) => notes.iter().map(|note| entry(None, note)).collect(),
+        Reason::Host(host, note) => vec![entry(Some(host.as_str()), note)],
         Reason::Hosts(errors) => {
-            errors.iter().flat_map(|(hosts, note)| hosts.split(", ").map(|host| of(Some(host), note))).collect()
+            errors.iter().flat_map(|(hosts, note)| hosts.split(", ").map(|host| entry(Some(host), note))).collect()
         }
-        Reason::Findings(all) => all.iter().map(|it| of(it.host.as_ref().map(HostName::as_str), &it.note)).collect(),
+        Reason::Findings(findings) => {
+            findings.iter().map(|it| entry(it.host.as_ref().map(HostName::as_str), &it.note)).collect()
+        }
         Reason::InvalidFile(file) => FileErrors::of(file, texts).json(texts),
     };
     super::json(&serde_json::json!({ "errors": errors }));

@@ -1,5 +1,5 @@
 //! Errors and warnings about a cluster file. Only the first few problems of each kind are shown in full, and the rest
-//! as line numbers, because one mistake may be repeated on a hundred hosts.
+//! as line numbers, because one error may be repeated on a hundred hosts.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,7 +13,7 @@ use report::warnings::{MAX_PER_KIND, listed};
 
 use super::WARN;
 
-/// A line longer than `LONG` bytes is cut to `NEAR` bytes on each side of the problem.
+/// A longer line is cut to `CONTEXT_BYTES` on each side of the problem.
 const LONG: usize = 600;
 const NEAR: usize = 60;
 
@@ -37,12 +37,12 @@ impl<'a> FileErrors<'a> {
     /// Prints the problems with their source lines, in which secrets are masked.
     pub fn show(&self, texts: &Texts) {
         let masked = model::mask_secrets(self.text);
-        for (first, further) in by_kind(&self.problems.0) {
+        for (first, rest) in by_kind(&self.problems.0) {
             for problem in first {
                 eprintln!("{}\n", self.report(problem, &masked, texts));
             }
-            if !further.is_empty() {
-                let arguments = [("count", further.len().to_string()), ("lines", lines(&further))];
+            if !rest.is_empty() {
+                let arguments = [("count", rest.len().to_string()), ("lines", lines(&rest))];
                 eprintln!("{}\n", texts.get("file-problems-alike", &arguments));
             }
         }
@@ -55,18 +55,18 @@ impl<'a> FileErrors<'a> {
         if line.len() > LONG {
             return self.of_long_line(problem, line, at, texts);
         }
-        let [what, why, help] = [None, Some("reason"), Some("hint")].map(|part| texts.problem(problem, part));
+        let [title, why, help] = [None, Some("reason"), Some("hint")].map(|part| texts.problem(problem, part));
         let level =
             |level: Level<'static>, name| level.with_name(texts.plain(name).trim_end_matches([':', '：']).to_owned());
         let related = problem
             .related
             .iter()
-            .map(|(span, what)| AnnotationKind::Context.span(within(masked, *span)).label(what.as_str()));
+            .map(|(span, title)| AnnotationKind::Context.span(within(masked, *span)).label(title.as_str()));
         let snippet = Snippet::source(masked)
             .path(self.path.display().to_string())
             .annotation(AnnotationKind::Primary.span(within(masked, problem.span)).label(why))
             .annotations(related);
-        let mut report = Group::with_title(level(Level::ERROR, "label-error").primary_title(what)).element(snippet);
+        let mut report = Group::with_title(level(Level::ERROR, "label-error").primary_title(title)).element(snippet);
         if !help.is_empty() {
             report = report.element(level(Level::HELP, "label-help").message(help));
         }
@@ -75,24 +75,24 @@ impl<'a> FileErrors<'a> {
 
     /// Shows only the text around the problem, for generated single-line files.
     fn of_long_line(&self, problem: &Problem, line: &str, at: usize, texts: &Texts) -> String {
-        let place = format!("{}:{}:{}", self.path.display(), problem.span.line, problem.span.column);
+        let location = format!("{}:{}:{}", self.path.display(), problem.span.line, problem.span.column);
         let from = line.floor_char_boundary(at.saturating_sub(NEAR));
         let to = line.ceil_char_boundary((at + NEAR).min(line.len()));
-        let [what, why, help] = [None, Some("reason"), Some("hint")].map(|part| short(&texts.problem(problem, part)));
+        let [title, why, help] = [None, Some("reason"), Some("hint")].map(|part| short(&texts.problem(problem, part)));
         let [error, hint] = ["label-error", "label-help"].map(|name| texts.plain(name));
-        format!("{error} {what}\n   ╭▸ {place}\n   │ … {} …\n   │ {why}\n   ╰ {hint} {help}", &line[from..to])
+        format!("{error} {title}\n   ╭▸ {location}\n   │ … {} …\n   │ {why}\n   ╰ {hint} {help}", &line[from..to])
     }
 
     /// All problems with their positions, as JSON.
     pub fn json(&self, texts: &Texts) -> Vec<serde_json::Value> {
-        let of = |problem: &Problem| {
+        let entry = |problem: &Problem| {
             serde_json::json!({
                 "file": self.path.display().to_string(), "line": problem.span.line, "column": problem.span.column,
                 "code": problem.code, "args": problem.args, "message": texts.problem(problem, None),
                 "reason": texts.problem(problem, Some("reason")), "hint": texts.problem(problem, Some("hint")),
             })
         };
-        self.problems.0.iter().map(of).collect()
+        self.problems.0.iter().map(entry).collect()
     }
 }
 
@@ -111,25 +111,25 @@ fn around(text: &str, offset: usize) -> (&str, usize) {
 }
 
 /// Shortens a message, which may quote a value as long as the line.
-fn short(words: &str) -> String {
-    if words.len() <= LONG {
-        return words.to_owned();
+fn short(message: &str) -> String {
+    if message.len() <= LONG {
+        return message.to_owned();
     }
-    let (from, to) = (words.floor_char_boundary(LONG / 2), words.ceil_char_boundary(words.len() - LONG / 4));
-    format!("{} … {}", &words[..from], &words[to..])
+    let (from, to) = (message.floor_char_boundary(LONG / 2), message.ceil_char_boundary(message.len() - LONG / 4));
+    format!("{} … {}", &message[..from], &message[to..])
 }
 
 /// Groups the problems by code, in order of first occurrence. Each group has those shown in full, and the rest.
 fn by_kind(problems: &[Problem]) -> Vec<(Vec<&Problem>, Vec<&Problem>)> {
     let mut kinds: Vec<(Vec<&Problem>, Vec<&Problem>)> = Vec::new();
-    let mut places: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut indices: BTreeMap<&str, usize> = BTreeMap::new();
     for problem in problems {
-        let place = *places.entry(problem.code).or_insert(kinds.len());
-        if place == kinds.len() {
+        let index = *indices.entry(problem.code).or_insert(kinds.len());
+        if index == kinds.len() {
             kinds.push(Default::default());
         }
-        let (first, further) = &mut kinds[place];
-        if first.len() < MAX_PER_KIND { first.push(problem) } else { further.push(problem) }
+        let (first, rest) = &mut kinds[index];
+        if first.len() < MAX_PER_KIND { first.push(problem) } else { rest.push(problem) }
     }
     kinds
 }

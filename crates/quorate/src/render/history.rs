@@ -16,7 +16,7 @@ use wire::text::printable;
 use super::time::format_time;
 use super::{BAD, BOLD, DIM, GOOD, WARN, warning};
 
-/// Lines per write: one write for each line takes longer than everything else.
+/// Lines per write. A write for each line would dominate the run time.
 const BATCH: usize = 1000;
 
 pub fn unreachable<T>(report: &Report<T>, texts: &Texts) {
@@ -26,7 +26,7 @@ pub fn unreachable<T>(report: &Report<T>, texts: &Texts) {
 pub struct Printer<'a> {
     texts: &'a Texts,
     host_width: usize,
-    /// A long history repeats few messages.
+    /// A cache of translations: a long history has few distinct messages.
     messages: BTreeMap<Note, String>,
 }
 
@@ -133,7 +133,7 @@ impl<'a> Printer<'a> {
     }
 }
 
-/// The time of day at which an incident began, which does not depend on what else is listed.
+/// The incident's start time as HHMMSS, so that its number does not depend on the filter.
 fn number(id: i64) -> String {
     let second = id.rem_euclid(DAY_MS) / 1000;
     format!("{:02}{:02}{:02}", second / 3600, second / 60 % 60, second % 60)

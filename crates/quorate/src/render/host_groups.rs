@@ -10,7 +10,7 @@ const SMALL_CLUSTER: usize = 20;
 /// Up to this many healthy hosts with the same roles are listed, which keeps the control hosts visible.
 const SMALL_GROUP: usize = 5;
 
-/// The hosts to list, and the number of the other hosts by their roles. These are all healthy.
+/// Returns the hosts to list, and the counts by role set of the omitted hosts, which are all healthy.
 pub(super) fn split(hosts: &[HostHealth], list_all: bool) -> (Vec<&HostHealth>, BTreeMap<&[Role], usize>) {
     let is_healthy = |host: &HostHealth| host.reached && host.state == State::Healthy;
     let mut groups: BTreeMap<&[Role], usize> = BTreeMap::new();
@@ -31,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_healthy_hosts_of_large_groups_are_counted() {
+    fn only_healthy_hosts_of_large_groups_are_summarised() {
         let host = |number: usize| HostHealth {
             host: format!("n{number}").as_str().into(),
             address: String::new(),

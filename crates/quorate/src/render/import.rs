@@ -10,7 +10,7 @@ use wire::transfer::size;
 
 use super::{BAD, BOLD, DIM, GOOD, WARN};
 
-/// Notes contain names and errors from the source.
+/// Escapes control characters, because notes contain names and errors from the source server.
 fn sanitize(note: &Note, texts: &Texts) -> Vec<String> {
     let text = texts.note(note);
     let lines = text.lines().map(str::to_owned).chain(super::commands(note));
@@ -33,7 +33,6 @@ fn pause(seconds: Option<u64>) -> Option<Note> {
     seconds.map(|seconds| Note::new("import-pause").with("seconds", seconds))
 }
 
-/// The lines of the report.
 pub fn check(ImportCheck { source, check }: &ImportCheck, texts: &Texts) -> Vec<String> {
     let title = match &check.version {
         Some(version) => Note::new("import-source-version").with("version", version),
@@ -166,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_report_ends_with_its_verdict_and_escapes_names() {
+    fn the_check_report_ends_with_errors_or_success_and_escapes_names() {
         let finding = |severity, code: &str| Finding { severity, note: Note::new(code) };
         for texts in ["en", "zh"].map(|language| Texts::choose(Some(language))) {
             for (findings, last) in [

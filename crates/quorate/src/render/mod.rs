@@ -52,17 +52,17 @@ pub fn valid_file(cluster: &Cluster, texts: &Texts) {
     println!("{GOOD}✔{GOOD:#} {}", texts.get("file-right", &arguments));
 }
 
-/// The only place that says "No changes were made": a single step cannot know that for the whole command.
+/// Prints "No changes were made" if that is true. Only this function may: a single step cannot know it.
 pub fn report_if_unchanged(texts: &Texts) {
     if !crate::terminal::audit::attempted_change() {
         eprintln!("{}", texts.plain("no-changes"));
     }
 }
 
-/// Shows what applying the operator's file would change in the cluster's latest.
-pub fn file_difference(mine: &str, latest: &str, texts: &Texts) {
+/// Prints a diff from the deployed cluster file to the local one.
+pub fn file_difference(local: &str, deployed: &str, texts: &Texts) {
     eprintln!("--- {}\n+++ {}", texts.plain("diff-deployed"), texts.plain("diff-local"));
-    let diff = similar::TextDiff::from_lines(latest, mine);
+    let diff = similar::TextDiff::from_lines(deployed, local);
     for hunk in diff.unified_diff().context_radius(2).iter_hunks() {
         eprint!("{hunk}");
     }
@@ -121,7 +121,6 @@ pub fn json(value: &impl serde::Serialize) {
     println!("{}", serde_json::to_string_pretty(value).unwrap_or_default());
 }
 
-/// Seconds since 1970.
 pub fn now_s() -> i64 {
     ::time::OffsetDateTime::now_utc().unix_timestamp()
 }

@@ -26,7 +26,7 @@ mod tests {
 
     #[test]
     fn file_arguments_are_shell_quoted() {
-        let said = ["cluster.yaml", "a/b.yaml", "my file.yaml", "it's.yaml"].map(|f| argument(Path::new(f)));
-        assert_eq!(said, ["", " a/b.yaml", " 'my file.yaml'", r" 'it'\''s.yaml'"]);
+        let quoted = ["cluster.yaml", "a/b.yaml", "my file.yaml", "it's.yaml"].map(|f| argument(Path::new(f)));
+        assert_eq!(quoted, ["", " a/b.yaml", " 'my file.yaml'", r" 'it'\''s.yaml'"]);
     }
 }

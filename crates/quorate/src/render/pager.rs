@@ -22,7 +22,7 @@ pub fn show(text: &str) {
 /// Returns `false` if the pager cannot be started.
 fn paged(text: &str, pager: &std::ffi::OsStr) -> bool {
     // Ctrl-C cancels a search in the pager, and must not end this process.
-    let _listening = tokio::runtime::Handle::try_current()
+    let _sigint_handler = tokio::runtime::Handle::try_current()
         .ok()
         .and_then(|_| tokio::signal::unix::signal(tokio::signal::unix::SignalKind::interrupt()).ok());
     #[expect(clippy::disallowed_methods, reason = "the operator's own pager, on the operator's own terminal")]

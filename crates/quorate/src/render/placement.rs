@@ -10,7 +10,7 @@ const MAX_ROWS: usize = 10;
 const COLUMNS: [&str; 5] =
     ["column-workload", "column-ready", "column-margin", "column-host-failure", "column-message"];
 
-/// Without `all`, only the platform's and the system's workloads that are exposed or have a quorum are listed.
+/// Without `all`, lists only the platform and system workloads that have no failure tolerance or need a quorum.
 pub fn show(placement: &Placement, all: bool, texts: &Texts) {
     let is_notable = |it: &&Workload| it.is_prominent() && (it.is_exposed() || it.quorum.is_some());
     let shown: Vec<_> = match all {

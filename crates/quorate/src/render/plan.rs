@@ -13,26 +13,26 @@ use super::{BAD, BOLD, DIM, GOOD, WARN, pager, table, with_symbol};
 
 /// A plan with at most this many lines of details is shown in full, because a summary would be as long.
 const SHORT: usize = 30;
-/// The most hosts to name for a component. Beyond that, only their number is shown.
+/// With more hosts than this, a component shows only their number.
 const NAMED: usize = 5;
 
 /// Prints the plan for a cluster of `hosts` hosts; with `details`, in the pager. Returns whether everything was shown.
 pub fn show(hosts: usize, plan: &Plan, details: bool, texts: &Texts) -> bool {
     words::introduction(plan, hosts, texts).iter().for_each(|line| println!("{}", with_symbol(line)));
-    let mut whole = true;
+    let mut is_complete = true;
     if !plan.is_empty() {
-        let all = detailed(plan, details, texts);
-        whole = details || all.lines().count() <= SHORT;
-        match (details, whole) {
-            (true, _) => pager::show(&format!("{}{all}", summary(plan, texts))),
-            (false, true) => print!("{all}{}", numbering_hint(plan, texts)),
+        let full_text = detailed(plan, details, texts);
+        is_complete = details || full_text.lines().count() <= SHORT;
+        match (details, is_complete) {
+            (true, _) => pager::show(&format!("{}{full_text}", summary(plan, texts))),
+            (false, true) => print!("{full_text}{}", numbering_hint(plan, texts)),
             (false, false) => print!("{}", summary(plan, texts)),
         }
     }
     for line in words::remarks(plan, texts).into_iter().chain(words::total(plan, texts)) {
         println!("{}", with_symbol(&line));
     }
-    whole
+    is_complete
 }
 
 /// Which column of the summary counts a change.
@@ -56,9 +56,9 @@ fn summary(plan: &Plan, texts: &Texts) -> String {
         for change in &step.changes {
             counts[column(change.kind)] += 1;
         }
-        let (_, on) = components.entry(step.number).or_insert((step.component.as_str(), vec![]));
-        if !on.contains(&step.host.as_str()) {
-            on.push(step.host.as_str());
+        let (_, host_names) = components.entry(step.number).or_insert((step.component.as_str(), vec![]));
+        if !host_names.contains(&step.host.as_str()) {
+            host_names.push(step.host.as_str());
         }
     }
     let heading = [
@@ -80,9 +80,9 @@ fn summary(plan: &Plan, texts: &Texts) -> String {
     out.push('\n');
 
     let mut rows = vec![["column-number", "column-component", "column-hosts"].map(|c| texts.plain(c)).to_vec()];
-    rows.extend(components.iter().map(|(number, (component, on))| {
-        let on = if on.len() > NAMED { on.len().to_string() } else { on.join(", ") };
-        vec![number.to_string(), texts.plain(&format!("component-{component}")), on]
+    rows.extend(components.iter().map(|(number, (component, host_names))| {
+        let host_names = if host_names.len() > NAMED { host_names.len().to_string() } else { host_names.join(", ") };
+        vec![number.to_string(), texts.plain(&format!("component-{component}")), host_names]
     }));
     titled(&mut out, &rows);
     out.push_str(&numbering_hint(plan, texts));
@@ -107,8 +107,8 @@ fn numbering_hint(plan: &Plan, texts: &Texts) -> String {
 }
 
 fn titled(out: &mut String, rows: &[Vec<String>]) {
-    for (place, line) in table(rows).into_iter().enumerate() {
-        let _ = if place == 0 { writeln!(out, "{BOLD}{line}{BOLD:#}") } else { writeln!(out, "{line}") };
+    for (index, line) in table(rows).into_iter().enumerate() {
+        let _ = if index == 0 { writeln!(out, "{BOLD}{line}{BOLD:#}") } else { writeln!(out, "{line}") };
     }
 }
 
@@ -141,7 +141,7 @@ pub fn detailed(plan: &Plan, contents: bool, texts: &Texts) -> String {
 }
 
 fn show_change(out: &mut String, change: &PlannedChange, texts: &Texts) -> std::fmt::Result {
-    let (style, sign) = match change.kind {
+    let (style, symbol) = match change.kind {
         ChangeKind::Create | ChangeKind::Enable => (GOOD, '+'),
         ChangeKind::Change => (WARN, '~'),
         ChangeKind::Start => (GOOD, '▶'),
@@ -152,7 +152,7 @@ fn show_change(out: &mut String, change: &PlannedChange, texts: &Texts) -> std::
     };
     let drift =
         if reverts_drift(change) { format!("  {WARN}{}{WARN:#}", texts.plain("change-drift")) } else { String::new() };
-    writeln!(out, "      {style}{sign}{style:#} {} {DIM}({}){DIM:#}{drift}", change.key, words::verb(change, texts))?;
+    writeln!(out, "      {style}{symbol}{style:#} {} {DIM}({}){DIM:#}{drift}", change.key, words::verb(change, texts))?;
     for aspect in &change.changes {
         if words::is_content(aspect) {
             let diff = TextDiff::from_lines(&aspect.before, &aspect.after);

@@ -11,7 +11,7 @@ use ops::run::{StepEvent as Event, StepOutcome};
 pub struct LineTimer(Option<Instant>);
 
 impl LineTimer {
-    /// Until the first line, and between two.
+    /// The delay before the first line, and between lines.
     const INTERVAL: Duration = Duration::from_secs(15);
 
     /// On a terminal, no line is ever due.
@@ -28,20 +28,20 @@ impl LineTimer {
     }
 }
 
-/// The counts of one wait, with a line for each transfer.
+/// The progress lines of the transfers that one step waits for.
 struct Transfers {
     lines: Vec<ProgressBar>,
     timer: LineTimer,
 }
 
-/// Drawn on a terminal. Otherwise, each finished step prints a line.
+/// Progress bars on a terminal. Without a terminal, each finished step prints a line.
 pub struct Progress {
     bars: MultiProgress,
     total: ProgressBar,
     active: BTreeMap<String, ProgressBar>,
-    /// By the step that waits for them.
+    /// Keyed by the step that waits for them.
     transfers: BTreeMap<Option<String>, Transfers>,
-    /// The lines already printed. A later pass may report the same outcome again.
+    /// The lines already printed. A later pass of the run may report the same outcome again.
     said: BTreeSet<String>,
     counted: BTreeSet<String>,
     shown: bool,
@@ -86,7 +86,7 @@ impl Progress {
         self.shown && self.total.length().is_some_and(|steps| steps > 0)
     }
 
-    /// Announces what happens after Ctrl-C.
+    /// Reports the number of steps that must finish after Ctrl-C.
     pub fn stopping(&self, texts: &Texts) {
         let steps = self.active.len().to_string();
         self.print_line(&texts.get("apply-stopping", &[("steps", steps)]));
@@ -97,8 +97,8 @@ impl Progress {
     }
 
     /// Sets the line of a running or waiting step.
-    fn line(&mut self, step: &str, words: String) {
-        self.active.entry(step.to_owned()).or_insert_with(|| spinner(&self.bars)).set_message(words);
+    fn line(&mut self, step: &str, message: String) {
+        self.active.entry(step.to_owned()).or_insert_with(|| spinner(&self.bars)).set_message(message);
     }
 
     fn show_transfers(&mut self, step: Option<String>, counts: Vec<String>) {
@@ -126,8 +126,8 @@ impl Progress {
             }
             Event::Noted { note } => self.print_line(&texts.note(note)),
             Event::Waiting { step, note } => {
-                let words = texts.get("step-waits", &[("step", step.clone()), ("what", texts.first_clause(note))]);
-                if self.terminal { self.line(step, words) } else { self.print_line(&format!("… {words}")) }
+                let message = texts.get("step-waits", &[("step", step.clone()), ("what", texts.first_clause(note))]);
+                if self.terminal { self.line(step, message) } else { self.print_line(&format!("… {message}")) }
             }
             Event::Transfers { step, notes } => {
                 self.show_transfers(step.clone(), notes.iter().map(|note| texts.note(note)).collect());
@@ -141,7 +141,7 @@ impl Progress {
         }
     }
 
-    /// A later pass may add steps.
+    /// Sets the position, and extends the bar if a later pass of the run has added steps.
     fn count(&self, steps: u64) {
         if self.total.length().is_some_and(|known| known < steps) {
             self.total.set_length(steps);

@@ -11,21 +11,21 @@ use super::{BAD, DIM, GOOD, WARN, status, with_symbol};
 
 /// Output that the operator has already seen, and that the report omits.
 pub struct AlreadyShown {
-    /// Hosts that the plan named as absent.
+    /// Hosts that the plan reported as unreachable.
     pub absent: BTreeSet<HostName>,
     /// Components that are deferred to a later plan.
     pub follow: Vec<&'static str>,
     /// Whether failures were shown as they happened, which is the case if stdout and stderr have the same destination.
     pub failures: bool,
-    /// Whether the run is part of a command other than `apply`, which explains itself how to resume.
+    /// Whether the run is part of a command other than `apply`, which prints its own advice on resuming.
     pub explains_resumption: bool,
 }
 
 /// Whether standard output and standard error have the same destination.
 pub fn outputs_are_merged() -> bool {
-    let place = |stat: rustix::fs::Stat| (stat.st_dev, stat.st_ino, stat.st_rdev);
-    let output = rustix::fs::fstat(std::io::stdout()).map(place);
-    output.is_ok() && output == rustix::fs::fstat(std::io::stderr()).map(place)
+    let identity = |stat: rustix::fs::Stat| (stat.st_dev, stat.st_ino, stat.st_rdev);
+    let output = rustix::fs::fstat(std::io::stdout()).map(identity);
+    output.is_ok() && output == rustix::fs::fstat(std::io::stderr()).map(identity)
 }
 
 /// The lines about unfinished steps.
@@ -95,7 +95,7 @@ mod tests {
         ];
         let because = "- 2 steps not started, because etcd/a/configure did not complete";
         assert_eq!(lines(&outcomes, false), ["✘ etcd/a/configure: a is unreachable", because]);
-        assert_eq!(lines(&outcomes, true), [because], "the failure was read as it happened");
+        assert_eq!(lines(&outcomes, true), [because], "the failure was already shown");
     }
 
     #[test]

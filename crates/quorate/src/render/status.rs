@@ -25,7 +25,7 @@ fn word(state: State, texts: &Texts) -> String {
     })
 }
 
-/// Like `word`, but "unknown" instead of "down" if no host could be queried.
+/// Like `state_label`, but "unknown" instead of "down" if no host could be queried.
 fn is_known(state: State, health: &Health, texts: &Texts) -> String {
     if state == State::Lost && is_unknown(health) { texts.plain("state-unknown") } else { word(state, texts) }
 }
@@ -45,7 +45,7 @@ fn print(rows: Vec<(Option<State>, Vec<String>)>) {
     }
 }
 
-/// The first table: the capabilities and their remaining failure tolerance.
+/// Prints the capabilities and their remaining failure tolerance.
 fn capabilities(health: &Health, texts: &Texts) {
     let mut rows = vec![(
         None,
@@ -79,13 +79,11 @@ fn capabilities(health: &Health, texts: &Texts) {
 
 /// Why a component is not healthy. Notes that differ only in their host are merged.
 fn reasons(component: &ComponentHealth, health: &Health, texts: &Texts) -> String {
-    let notes =
-        distinct(&component.notes, health, texts).into_iter().map(|(host, _, words)| format!("{host}: {words}"));
+    let notes = distinct(&component.notes, health, texts).into_iter().map(|(host, _, text)| format!("{host}: {text}"));
     let shown = unreachable_members(component, health, texts).into_iter().chain(notes);
     shown.collect::<Vec<_>>().join(&texts.plain("page-semicolon"))
 }
 
-/// The second table: the components.
 fn services<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, health: &Health, texts: &Texts) {
     let mut rows =
         vec![(None, ["column-service", "column-healthy", "column-message"].map(|c| texts.plain(c)).to_vec())];
@@ -124,10 +122,10 @@ fn platform(health: &Health, texts: &Texts) {
     }
     print(rows);
     let notes: Vec<_> = health.platform.iter().flat_map(|check| &check.notes).collect();
-    for (at, (_, note)) in
-        notes.iter().enumerate().filter(|(at, (_, note))| notes[..*at].iter().all(|(_, n)| n != note))
+    for (index, (_, note)) in
+        notes.iter().enumerate().filter(|(index, (_, note))| notes[..*index].iter().all(|(_, n)| n != note))
     {
-        let hosts: Vec<_> = notes[at..].iter().filter(|(_, n)| n == note).map(|(host, _)| host.as_str()).collect();
+        let hosts: Vec<_> = notes[index..].iter().filter(|(_, n)| n == note).map(|(host, _)| host.as_str()).collect();
         println!("{WARN}!{WARN:#} {}: {}", hosts.join(", "), texts.note(note));
         super::lines(note);
     }
@@ -138,11 +136,11 @@ fn platform(health: &Health, texts: &Texts) {
 /// `explained` were already reported.
 pub fn brief(health: &Health, explained: &BTreeSet<&str>, texts: &Texts) {
     capabilities(health, texts);
-    let unwell = health.components.iter().filter(|c| condition(c) != State::Healthy);
-    let unwell: Vec<_> = unwell.filter(|c| !explained.contains(c.component.as_str())).collect();
-    if !unwell.is_empty() {
+    let unhealthy = health.components.iter().filter(|c| condition(c) != State::Healthy);
+    let unhealthy: Vec<_> = unhealthy.filter(|c| !explained.contains(c.component.as_str())).collect();
+    if !unhealthy.is_empty() {
         println!();
-        services(unwell, health, texts);
+        services(unhealthy, health, texts);
     }
     remarks(health, texts);
 }
@@ -164,7 +162,6 @@ pub struct Detail {
     pub all_hosts: bool,
 }
 
-/// Like [`show`], with more detail.
 pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, texts: &Texts) {
     let s = style(health.state);
     println!("{BOLD}{}{BOLD:#}  {s}{}{s:#}", health.cluster, is_known(health.state, health, texts));
@@ -211,8 +208,8 @@ pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, t
     if !groups.is_empty() {
         println!("{DIM}{}{DIM:#}", texts.plain("status-hosts-summarised"));
     }
-    if let Some(gone) = possibly_lost(health) {
-        println!("{DIM}{}{DIM:#}", texts.get("host-gone-for-good", &[("host", gone.to_string())]));
+    if let Some(host) = possibly_lost(health) {
+        println!("{DIM}{}{DIM:#}", texts.get("host-gone-for-good", &[("host", host.to_string())]));
     }
     remarks(health, texts);
 }
@@ -221,21 +218,22 @@ pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, t
 pub fn hosts(health: &Health, texts: &Texts) {
     let heading = ["column-node", "column-address", "column-roles", "column-state", "column-leads"];
     let mut rows = vec![(None, heading.map(|c| texts.plain(c)).to_vec())];
-    let maintained = maintenance(health);
+    let maintenance_notes = maintenance(health);
     for h in &health.hosts {
         let roles: Vec<_> = h.roles.iter().map(|r| r.word()).collect();
-        let state = match maintained.clone().find(|n| h.only_yields_roles() && n.args.get("host") == Some(&h.host.0)) {
-            Some(note) if note.code == code::HOST_DRAINED => texts.plain("state-drained"),
-            Some(_) => texts.plain("state-maintenance"),
-            None if h.reached => word(h.state, texts),
-            None => texts.plain("state-unreachable"),
-        };
-        let leads: Vec<_> = h.leads.iter().map(|choice| texts.role(choice)).collect();
-        let leads = if leads.is_empty() { "-".to_owned() } else { leads.join(", ") };
-        rows.push((Some(h.state), vec![h.host.to_string(), h.address.clone(), roles.join(","), state, leads]));
+        let state =
+            match maintenance_notes.clone().find(|n| h.only_yields_roles() && n.args.get("host") == Some(&h.host.0)) {
+                Some(note) if note.code == code::HOST_DRAINED => texts.plain("state-drained"),
+                Some(_) => texts.plain("state-maintenance"),
+                None if h.reached => word(h.state, texts),
+                None => texts.plain("state-unreachable"),
+            };
+        let active_roles: Vec<_> = h.leads.iter().map(|role| texts.role(role)).collect();
+        let active_roles = if active_roles.is_empty() { "-".to_owned() } else { active_roles.join(", ") };
+        rows.push((Some(h.state), vec![h.host.to_string(), h.address.clone(), roles.join(","), state, active_roles]));
     }
     print(rows);
-    for note in maintained {
+    for note in maintenance_notes {
         println!("{DIM}{}{DIM:#}", texts.note(note));
     }
 }
@@ -266,7 +264,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_host_that_has_left_is_not_suggested_for_replacement() {
+    fn a_removed_host_is_not_suggested_for_replacement() {
         let host = planner::health::HostHealth {
             host: "node3".into(),
             address: "10.88.0.13".to_owned(),
@@ -276,7 +274,7 @@ mod tests {
             leads: BTreeSet::new(),
             notes: vec![Note::new("host-unreachable")],
         };
-        for (owed, is_suggested) in [("host-older", true), ("remove-then-apply", false), ("removal-not-ended", false)] {
+        for (code, is_suggested) in [("host-older", true), ("remove-then-apply", false), ("removal-not-ended", false)] {
             let health = Health {
                 cluster: "demo".to_owned(),
                 state: State::Degraded,
@@ -286,14 +284,14 @@ mod tests {
                 platform: vec![],
                 placement: None,
                 remarks: vec![],
-                owed: vec![Note::new(owed).with("hosts", "node3")],
+                owed: vec![Note::new(code).with("hosts", "node3")],
             };
-            assert_eq!(possibly_lost(&health), is_suggested.then_some(&host.host), "{owed}");
+            assert_eq!(possibly_lost(&health), is_suggested.then_some(&host.host), "{code}");
         }
     }
 
     #[test]
-    fn a_component_that_is_down_names_its_unreachable_hosts() {
+    fn a_component_that_is_down_lists_its_unreachable_hosts() {
         let host = |name: &str, reached| planner::health::HostHealth {
             host: name.into(),
             address: String::new(),
@@ -315,8 +313,8 @@ mod tests {
             owed: vec![],
         };
         let texts = Texts::choose(Some("en"));
-        let named = texts.get("status-members-unreachable", &[("hosts", "node3".to_owned())]);
-        for (healthy, failed, expected) in [(0, "node3", named.as_str()), (1, "node3", ""), (0, "node1", "")] {
+        let message = texts.get("status-members-unreachable", &[("hosts", "node3".to_owned())]);
+        for (healthy, failed, expected) in [(0, "node3", message.as_str()), (1, "node3", ""), (0, "node1", "")] {
             let component = ComponentHealth {
                 component: "kube-snapshots".to_owned(),
                 healthy,
@@ -332,8 +330,8 @@ mod tests {
     #[test]
     fn each_active_role_has_its_own_label() {
         let texts = Texts::choose(Some("en"));
-        let said = ["vip-my-api", &wire::singleton::leader_role("my-store"), "etcd", "writer"]
-            .map(|choice| texts.role(choice));
-        assert_eq!(said, ["address of my-api", "service my-store", "etcd", "database writes"]);
+        let labels =
+            ["vip-my-api", &wire::singleton::leader_role("my-store"), "etcd", "writer"].map(|role| texts.role(role));
+        assert_eq!(labels, ["address of my-api", "service my-store", "etcd", "database writes"]);
     }
 }

@@ -12,7 +12,7 @@ use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
 
-/// The most cut sets shown for one capability. The JSON lists more.
+/// The limit for each capability. The JSON lists more.
 const SHOWN: usize = 4;
 
 pub fn show(cluster: &Cluster, survey: &Survey, texts: &Texts) {
@@ -42,7 +42,7 @@ pub fn show(cluster: &Cluster, survey: &Survey, texts: &Texts) {
     cuts(survey, texts);
 }
 
-/// The table alone, as `plan` shows it.
+/// Prints only the table of capabilities, as `plan` shows it.
 pub fn capabilities(survey: &Survey, texts: &Texts) {
     let head = [
         "column-capability",
@@ -64,8 +64,8 @@ pub fn capabilities(survey: &Survey, texts: &Texts) {
             c.availability.map_or_else(|| "-".to_owned(), |a| numbers::minutes(a.minutes_per_year)),
         ]);
     }
-    for (place, line) in table(&rows).into_iter().enumerate() {
-        match place.checked_sub(1).and_then(|p| survey.capabilities.get(p)) {
+    for (index, line) in table(&rows).into_iter().enumerate() {
+        match index.checked_sub(1).and_then(|p| survey.capabilities.get(p)) {
             None => println!("{BOLD}{line}{BOLD:#}"),
             Some(c) if !c.works => println!("{BAD}{line}{BAD:#}"),
             Some(c) if !c.survives_any_one => println!("{WARN}{line}{WARN:#}"),
@@ -80,8 +80,8 @@ pub fn change(before: &Survey, after: &Survey, texts: &Texts) {
         let shown = |margin: Option<String>| margin.unwrap_or_else(|| texts.plain("page-none"));
         let capability = words::capability(texts, change.capability);
         let arguments = [("capability", capability), ("before", shown(change.before)), ("after", shown(change.after))];
-        let (style, sign) = if change.trend.is_lt() { (BAD, '▼') } else { (GOOD, '▲') };
-        println!("{style}{sign}{style:#} {}", texts.get("plan-margin", &arguments));
+        let (style, symbol) = if change.trend.is_lt() { (BAD, '▼') } else { (GOOD, '▲') };
+        println!("{style}{symbol}{style:#} {}", texts.get("plan-margin", &arguments));
     }
 }
 
@@ -90,13 +90,13 @@ fn smallest(c: &CapabilitySurvey, texts: &Texts) {
         return;
     }
     let name = words::capability(texts, c.capability);
-    let least = c.smallest.first().map(Vec::len);
+    let min_order = c.smallest.first().map(Vec::len);
     let sets: Vec<String> =
-        c.smallest.iter().filter(|s| Some(s.len()) == least).map(|s| words::losses(texts, s)).collect();
+        c.smallest.iter().filter(|s| Some(s.len()) == min_order).map(|s| words::losses(texts, s)).collect();
     let (id, arguments) = if sets.is_empty() {
         ("survive-no-set", [("capability", name), ("sets", String::new())])
     } else {
-        let id = if least == Some(1) { "survive-ends" } else { "survive-ends-together" };
+        let id = if min_order == Some(1) { "survive-ends" } else { "survive-ends-together" };
         (id, [("capability", name), ("sets", words::list(texts, &sets, SHOWN))])
     };
     println!("{DIM}{}{DIM:#}", texts.get(id, &arguments));
@@ -121,8 +121,8 @@ fn single_points(survey: &Survey, texts: &Texts) {
     }
     for (loss, points) in by_loss {
         let capabilities: Vec<Capability> = points.iter().map(|p| p.capability).collect();
-        let ends = texts.get("page-single-ends", &[("capabilities", words::capabilities(texts, capabilities))]);
-        println!("{BAD}✘{BAD:#} {BOLD}{}{BOLD:#}{}{ends}", words::loss(texts, loss), texts.plain("page-colon"));
+        let impact = texts.get("page-single-ends", &[("capabilities", words::capabilities(texts, capabilities))]);
+        println!("{BAD}✘{BAD:#} {BOLD}{}{BOLD:#}{}{impact}", words::loss(texts, loss), texts.plain("page-colon"));
         if !survey.without.is_empty() {
             continue;
         }

@@ -1,4 +1,4 @@
-//! Makes this process's command line an action in the cluster's history.
+//! Records this process's command line as an action in the cluster's history.
 
 use std::borrow::Cow;
 use std::ffi::OsString;
@@ -15,14 +15,14 @@ use crate::exit;
 static COMMAND: OnceLock<String> = OnceLock::new();
 /// Created with the first session, which the daemons and the helper never open.
 static ACTION: OnceLock<Action> = OnceLock::new();
-/// A command may open several sessions.
+/// Shared, because a command may open several sessions.
 static CHANGES: LazyLock<Changes> = LazyLock::new(Changes::default);
 
-/// No option takes a secret as its value, so the words can be recorded as they are.
-pub fn begin(words: &[OsString]) {
-    let quoted = |word: Cow<'_, str>| if word.contains(' ') { format!("'{word}'") } else { word.into_owned() };
-    let words: Vec<_> = words.iter().skip(1).map(|word| word.to_string_lossy()).map(quoted).collect();
-    let _ = COMMAND.set(format!("quorate {}", words.join(" ")));
+/// No option takes a secret as its value, so the arguments need no redaction.
+pub fn begin(args: &[OsString]) {
+    let quoted = |arg: Cow<'_, str>| if arg.contains(' ') { format!("'{arg}'") } else { arg.into_owned() };
+    let args: Vec<_> = args.iter().skip(1).map(|arg| arg.to_string_lossy()).map(quoted).collect();
+    let _ = COMMAND.set(format!("quorate {}", args.join(" ")));
 }
 
 pub(super) fn attach(session: Session) -> Session {

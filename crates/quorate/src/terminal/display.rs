@@ -37,7 +37,7 @@ pub fn handles_ctrl_c(phase: &Phase) -> bool {
     matches!(phase, Phase::Run | Phase::Push | Phase::WatchImport) || stop_message(phase).is_some()
 }
 
-/// The message that says what follows a cancellation in this phase.
+/// The ID and `host` argument of the message to show after a cancellation in this phase.
 pub fn stop_message(phase: &Phase) -> Option<(&'static str, String)> {
     Some(match phase {
         Phase::Reboot => ("reboot-stopping", String::new()),
@@ -109,11 +109,11 @@ impl Display {
             }
             Event::Pushed(survey) => render::registry::survey(survey, texts),
             Event::Drill(_) if self.json => {}
-            Event::Drill(moment) => render::drill::moment(moment, texts),
+            Event::Drill(progress) => render::drill::moment(progress, texts),
         }
     }
 
-    /// Announces what the workflow does after a cancellation.
+    /// Tells the operator how the workflow will stop after a cancellation.
     pub fn announce_stop(&self) {
         let state = self.state();
         for (id, host) in state.phases.iter().filter_map(stop_message) {
@@ -178,7 +178,7 @@ impl State {
 
     fn end(&mut self, phase: &Phase) {
         self.phases.pop();
-        // The phases of these two contain no others.
+        // Backup and push phases contain no other phases, so any phase end closes their indicators.
         self.backup.take().iter().for_each(BackupProgress::end);
         self.push.take().iter().for_each(|(bar, _)| bar.finish_and_clear());
         self.steps.take_if(|_| *phase == Phase::Run).iter().for_each(Progress::end);

@@ -1,5 +1,5 @@
-//! Ctrl-C during a workflow. At a prompt, it cancels the workflow. So does the first Ctrl-C after the start of a phase
-//! that needs an orderly end. Any other exits immediately, and the next run resumes. The pager handles Ctrl-C itself.
+//! Handles Ctrl-C during a workflow. It cancels the workflow at a prompt, or once a phase that needs a graceful stop
+//! has begun. Otherwise, or on a second Ctrl-C, the process exits and the next run resumes. The pager handles its own.
 
 use std::sync::{Arc, Mutex, Once, PoisonError, mpsc};
 use std::time::{Duration, Instant};
@@ -31,8 +31,8 @@ impl Default for Interrupt {
 }
 
 impl Interrupt {
-    fn swap_asker(&self, asker: Option<Asker>) -> Option<Asker> {
-        std::mem::replace(&mut *self.asker.lock().unwrap_or_else(PoisonError::into_inner), asker)
+    fn swap_asker(&self, sender: Option<Asker>) -> Option<Asker> {
+        std::mem::replace(&mut *self.asker.lock().unwrap_or_else(PoisonError::into_inner), sender)
     }
 
     /// Asks for a line; `None` for Ctrl-C.
@@ -63,18 +63,18 @@ impl Interrupt {
                 continue;
             }
             display.after_ctrl_c();
-            let asker = self.swap_asker(None);
-            if self.cancellation.is_cancelled() || (asker.is_none() && !display.needs_orderly_end()) {
+            let answer_sender = self.swap_asker(None);
+            if self.cancellation.is_cancelled() || (answer_sender.is_none() && !display.needs_orderly_end()) {
                 display.clear();
                 std::process::exit(i32::from(exit::INTERRUPTED));
             }
-            match asker {
+            match answer_sender {
                 Some(_) => eprintln!(),
                 None => display.announce_stop(),
             }
-            // Before the answer, so that the workflow sees a cancellation rather than a refusal.
+            // Cancel before answering, so that the workflow sees a cancellation rather than a declined prompt.
             self.cancellation.cancel();
-            let _ = asker.map(|asker| asker.send(None));
+            let _ = answer_sender.map(|answer_sender| answer_sender.send(None));
         }
     }
 }

@@ -56,7 +56,7 @@ pub fn load(path: &Path, texts: &Texts) -> Result<ClusterFile, Failure> {
     Ok(file)
 }
 
-/// The same, with a session for a workflow.
+/// Like [`load`], and also creates a session for a workflow.
 pub fn open(args: &FileArgs, view: View, texts: &Texts) -> Result<(Session, ClusterFile), Failure> {
     Ok((session(args.accept_new_host_keys, view, texts), load(&args.file, texts)?))
 }
@@ -119,9 +119,9 @@ impl Terminal {
 
 impl Frontend for Terminal {
     fn event(&self, event: Event<'_>) {
-        let listens = matches!(event, Event::PhaseStarted(phase) if display::handles_ctrl_c(phase));
+        let handles_interrupt = matches!(event, Event::PhaseStarted(phase) if display::handles_ctrl_c(phase));
         self.display.show(event);
-        if listens {
+        if handles_interrupt {
             self.interrupt.listen(&self.display);
         }
     }

@@ -15,9 +15,9 @@ const PROGRAM: &str = "quorate";
 /// Answers a completion request. Returns `false` if there is none.
 pub fn try_complete(texts: &Texts) -> bool {
     let directory = std::env::current_dir().ok();
-    let asked = CompleteEnv::with_factory(|| super::command(texts)).var(COMPLETE_VARIABLE);
+    let completer = CompleteEnv::with_factory(|| super::command(texts)).var(COMPLETE_VARIABLE);
     // If the shell is unknown or has closed the pipe, nothing is printed.
-    asked.try_complete(std::env::args_os(), directory.as_deref()).unwrap_or(true)
+    completer.try_complete(std::env::args_os(), directory.as_deref()).unwrap_or(true)
 }
 
 /// `quorate completions`: prints the registration script for a shell.

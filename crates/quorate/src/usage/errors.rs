@@ -11,12 +11,12 @@ use wire::{Architecture, ParseArchitectureError};
 use crate::render::BAD;
 
 pub fn words(error: &clap::Error, texts: &Texts) -> String {
-    let own = error.render().ansi().to_string();
+    let english = error.render().ansi().to_string();
     if texts.is_english() {
-        return own;
+        return english;
     }
-    let Some(said) = translate(error, texts) else { return own };
-    let mut lines = vec![format!("{BAD}{}{BAD:#} {said}", texts.plain("label-error"))];
+    let Some(message) = translate(error, texts) else { return english };
+    let mut lines = vec![format!("{BAD}{}{BAD:#} {message}", texts.plain("label-error"))];
     let suggested = [
         ContextKind::SuggestedArg,
         ContextKind::SuggestedSubcommand,
@@ -67,21 +67,21 @@ fn translate(error: &clap::Error, texts: &Texts) -> Option<String> {
         ("command", part(ContextKind::InvalidSubcommand)),
         ("other", part(ContextKind::PriorArg)),
     ];
-    let mut said = texts.get(id, &arguments);
+    let mut message = texts.get(id, &arguments);
     if error.source().is_some_and(|reason| reason.is::<ParseIntError>()) {
-        said.push_str(&texts.plain("usage-whole-number"));
+        message.push_str(&texts.plain("usage-whole-number"));
     } else if error.source().is_some_and(|reason| reason.is::<ParseArchitectureError>()) {
         let values = Architecture::ALL.map(Architecture::name).join(", ");
-        said.push_str(&format!(" {}", texts.get("usage-possible", &[("values", values)])));
+        message.push_str(&format!(" {}", texts.get("usage-possible", &[("values", values)])));
     } else if let Some(reason) = error.source() {
-        said.push_str(&format!(" ({reason})"));
+        message.push_str(&format!(" ({reason})"));
     }
     for (kind, id) in [(ContextKind::ValidValue, "usage-possible"), (ContextKind::ValidSubcommand, "usage-possible")] {
         if let Some(values) = context(error, kind) {
-            said.push_str(&format!(" {}", texts.get(id, &[("values", values)])));
+            message.push_str(&format!(" {}", texts.get(id, &[("values", values)])));
         }
     }
-    Some(said)
+    Some(message)
 }
 
 #[cfg(test)]
@@ -91,7 +91,7 @@ mod tests {
     #[test]
     fn usage_errors_are_translated_into_chinese() {
         let texts = Texts::choose(Some("zh-CN"));
-        for (line, named) in [
+        for (line, expected) in [
             ("plan --bogus", &["--bogus", "未知"][..]),
             ("plan --detail", &["--details"]),
             ("applly", &["applly", "apply"]),
@@ -103,14 +103,14 @@ mod tests {
             ("survive --html a --html b", &["--html"]),
             ("survive --open-psa --html b", &["--html", "--open-psa"]),
         ] {
-            let words = std::iter::once("quorate").chain(line.split(' '));
-            let error = crate::usage::command(&texts).try_get_matches_from(words).unwrap_err();
-            let said = super::words(&error, &texts);
-            for part in named {
-                assert!(said.contains(part), "{line}: {part} is not in {said}");
+            let args = std::iter::once("quorate").chain(line.split(' '));
+            let error = crate::usage::command(&texts).try_get_matches_from(args).unwrap_err();
+            let message = super::words(&error, &texts);
+            for part in expected {
+                assert!(message.contains(part), "{line}: {part} is not in {message}");
             }
             for english in ["error:", "Usage:", "tip:", "possible values", "For more", "invalid digit", "expected"] {
-                assert!(!said.contains(english), "{line}: {said}");
+                assert!(!message.contains(english), "{line}: {message}");
             }
         }
     }

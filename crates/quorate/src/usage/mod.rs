@@ -20,23 +20,23 @@ use crate::cli::Cli;
 use crate::exit;
 
 /// Restores the hyphens before an option, which word processors and input methods turn into dashes.
-pub fn normalize_dashes(words: impl Iterator<Item = OsString>) -> Vec<OsString> {
-    let mut options = true;
-    let meant = |word: OsString| {
-        options &= word != "--";
-        let name = word.to_str().map(|w| w.trim_start_matches(['–', '—', '－', '-']));
-        let option = |name: &&str| {
-            let word = name.split('=').next().unwrap_or_default();
-            options && !word.is_empty() && word.bytes().all(|b| b.is_ascii_lowercase() || b == b'-')
+pub fn normalize_dashes(args: impl Iterator<Item = OsString>) -> Vec<OsString> {
+    let mut accepts_options = true;
+    let normalize = |arg: OsString| {
+        accepts_options &= arg != "--";
+        let name = arg.to_str().map(|w| w.trim_start_matches(['–', '—', '－', '-']));
+        let is_option = |name: &&str| {
+            let arg = name.split('=').next().unwrap_or_default();
+            accepts_options && !arg.is_empty() && arg.bytes().all(|b| b.is_ascii_lowercase() || b == b'-')
         };
-        match name.filter(option) {
-            Some(name) if !word.to_string_lossy().starts_with(|c: char| c.is_ascii()) => {
+        match name.filter(is_option) {
+            Some(name) if !arg.to_string_lossy().starts_with(|c: char| c.is_ascii()) => {
                 OsString::from(format!("{}{name}", if name.len() == 1 { "-" } else { "--" }))
             }
-            _ => word,
+            _ => arg,
         }
     };
-    words.map(meant).collect()
+    args.map(normalize).collect()
 }
 
 /// The whole command line, with its help in the operator's language.
@@ -46,14 +46,14 @@ pub fn command(texts: &Texts) -> Command {
 }
 
 /// Parses the arguments, or prints the usage error or the requested help. Also returns the cluster file that they name.
-pub fn parse(words: &[OsString], texts: &Texts) -> Result<(Cli, Option<PathBuf>), ExitCode> {
+pub fn parse(args: &[OsString], texts: &Texts) -> Result<(Cli, Option<PathBuf>), ExitCode> {
     let mut command = command(texts);
-    let matches = command.try_get_matches_from_mut(words);
-    let understood = |mut m: ArgMatches| {
+    let matches = command.try_get_matches_from_mut(args);
+    let to_cli = |mut m: ArgMatches| {
         let file = suggested::file(&m);
         Ok((Cli::from_arg_matches_mut(&mut m)?, file))
     };
-    matches.and_then(understood).map_err(|error: clap::Error| {
+    matches.and_then(to_cli).map_err(|error: clap::Error| {
         match error.kind() {
             ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => print!("{}", error.render().ansi()),
             _ => eprint!("{}", errors::words(&error, texts)),
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn dashes_before_an_option_are_hyphens() {
+    fn unicode_dashes_before_an_option_become_hyphens() {
         let shown = |line: &str| normalize_dashes(words(line).into_iter()).join(" ".as_ref()).into_string().unwrap();
         assert_eq!(
             shown("quorate status —json ––watch –f a ——lang=en"),
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn the_definitions_are_sound_in_both_languages() {
+    fn clap_definitions_are_valid_in_both_languages() {
         for language in ["en", "zh-CN"] {
             command(&Texts::choose(Some(language))).debug_assert();
         }

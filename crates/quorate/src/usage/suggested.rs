@@ -24,28 +24,28 @@ pub fn with_cluster_file(texts: Texts, file: Option<&Path>) -> Texts {
 /// The text with ` file` at the end of every command that takes a cluster file there and names none.
 fn complete(text: &str, file: &str) -> String {
     let mut pieces = text.split(COMMAND);
-    let mut whole = pieces.next().unwrap_or_default().to_owned();
+    let mut result = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
-        whole.push_str(COMMAND);
+        result.push_str(COMMAND);
         match piece.split_once('`') {
-            Some((words, rest)) if takes_file(words) => whole.extend([words, file, "`", rest]),
-            _ => whole.push_str(piece),
+            Some((args, rest)) if takes_file(args) => result.extend([args, file, "`", rest]),
+            _ => result.push_str(piece),
         }
     }
-    whole
+    result
 }
 
-/// Whether one more word would be the command's cluster file.
-fn takes_file(words: &str) -> bool {
-    let line = ["quorate"].into_iter().chain(words.split_whitespace()).chain([PLACEHOLDER]);
+/// Whether one more argument would be the command's cluster file.
+fn takes_file(args: &str) -> bool {
+    let line = ["quorate"].into_iter().chain(args.split_whitespace()).chain([PLACEHOLDER]);
     Cli::command().try_get_matches_from(line).is_ok_and(|matches| file(&matches) == Some(PLACEHOLDER.into()))
 }
 
 /// The cluster file that a command line names.
 pub fn file(matches: &ArgMatches) -> Option<PathBuf> {
     let mut matches = matches;
-    while let Some((_, of_subcommand)) = matches.subcommand() {
-        matches = of_subcommand;
+    while let Some((_, sub_matches)) = matches.subcommand() {
+        matches = sub_matches;
     }
     matches.try_get_one::<PathBuf>("file").ok().flatten().cloned()
 }
@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn commands_get_the_file_that_they_lack() {
+    fn suggested_commands_without_a_cluster_file_get_it_appended() {
         for (text, expected) in [
             ("run `quorate apply`, then look", "run `quorate apply shop.yaml`, then look"),
             ("`quorate apply --recover-with HOST`", "`quorate apply --recover-with HOST shop.yaml`"),

@@ -60,7 +60,7 @@ fn of_argument(argument: Arg, path: &str, texts: &Texts) -> Arg {
 /// The argument's own translation, or the one shared with a parent command.
 fn text_of(argument: &Arg, path: &str, texts: &Texts) -> Option<String> {
     let id = argument.get_id().as_str().replace('_', "-");
-    std::iter::successors(Some(path), |path| path.rsplit_once('-').map(|(around, _)| around))
+    std::iter::successors(Some(path), |path| path.rsplit_once('-').map(|(parent, _)| parent))
         .find_map(|path| texts.find(&format!("{path}--{id}"), &[]))
 }
 

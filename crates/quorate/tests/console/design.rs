@@ -49,7 +49,7 @@ fn saving_never_overwrites_an_edit_made_elsewhere() {
 }
 
 #[test]
-fn a_file_from_windows_keeps_its_encoding_and_line_endings() {
+fn saving_preserves_utf16_encoding_and_crlf_line_endings() {
     let console = Console::start();
     let utf16 = |text: &str| -> Vec<u8> {
         format!("\u{feff}{}", text.replace('\n', "\r\n")).encode_utf16().flat_map(u16::to_le_bytes).collect()
@@ -64,7 +64,7 @@ fn a_file_from_windows_keeps_its_encoding_and_line_endings() {
 }
 
 #[test]
-fn problems_are_located_as_a_browser_counts_characters() {
+fn problem_offsets_are_utf16_code_units() {
     let text = format!("# 集群 😀\n{}", EXAMPLE.replace("10.88.0.12", "10.88.0.312"));
     let analysis = Console::start().call("POST", "/api/analysis", json!({ "text": text })).expect(200);
     let [from, to] = ["from", "to"].map(|end| analysis["problems"][0][end].as_u64().unwrap() as usize);

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::support::{Console, Reply};
 
-/// For the longest workflow on a busy machine.
+/// Long enough for the slowest workflow on a busy machine.
 const LIMIT: Duration = Duration::from_secs(900);
 
 pub struct Run<'c> {
@@ -21,13 +21,13 @@ impl<'c> Run<'c> {
         Self { console, path: format!("/api/runs/{}", summary["id"]) }
     }
 
-    /// Waits until the run's view satisfies a condition, which it must before the run asks or ends.
+    /// Polls the run's view until it satisfies the condition. Panics if the run prompts or ends first.
     #[track_caller]
-    pub fn until(&self, holds: impl Fn(&Value) -> bool) -> Value {
+    pub fn until(&self, condition: impl Fn(&Value) -> bool) -> Value {
         let deadline = Instant::now() + LIMIT;
         loop {
             let view = self.console.get(&self.path).expect(200);
-            if holds(&view) {
+            if condition(&view) {
                 return view;
             }
             assert!(view["summary"]["state"] == "running" && Instant::now() < deadline, "{view:#}");

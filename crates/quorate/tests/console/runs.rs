@@ -1,4 +1,4 @@
-//! Operations, as far as they get without connecting to a host.
+//! Console operations, up to the point where they would connect to a host.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::run_client::{Run, blocks, error_codes};
 use crate::support::{Console, EXAMPLE};
 
-/// The SSH key of the file does not exist, so every run fails before it connects.
+/// The cluster file's SSH key does not exist, so every run fails before it connects.
 fn console_with(text: &str) -> Console {
     let console = Console::start();
     std::fs::write(console.file(), text).unwrap();
@@ -26,7 +26,7 @@ fn restore(changes: Value) -> Value {
 }
 
 #[test]
-fn the_cli_accepts_every_equivalent_command() {
+fn every_operation_has_an_equivalent_cli_command_that_parses() {
     let (console, directory) = (Console::start(), tempfile::tempdir().unwrap());
     let binaries = std::path::Path::new(env!("CARGO_BIN_EXE_quorate")).parent().unwrap();
     for (operation, expected) in [
@@ -60,7 +60,7 @@ fn the_cli_accepts_every_equivalent_command() {
     ] {
         let command = console.call("POST", "/api/operations/command", operation).expect(200)["command"].clone();
         assert_eq!(command, format!("quorate {expected}"));
-        // A command that was parsed fails on its missing file.
+        // The error about the missing file proves that the command was parsed.
         for (argument, file) in [("", "cluster.yaml"), (" 'my shop.yaml'", "my shop.yaml")] {
             let mut shell = Command::new("/bin/sh");
             shell.current_dir(directory.path()).env_clear().env("PATH", binaries);
@@ -103,7 +103,7 @@ fn invalid_operations_are_refused_before_a_run_starts() {
 }
 
 #[test]
-fn every_offered_fault_is_accepted() {
+fn every_listed_drill_fault_is_accepted() {
     let console = console_with(EXAMPLE);
     let faults = console.get("/api/operations").expect(200)["faults"].clone();
     assert!(faults.as_array().unwrap().len() > 3, "{faults}");
@@ -138,7 +138,7 @@ fn an_answer_applies_only_to_its_own_question() {
 }
 
 #[test]
-fn saving_the_file_is_no_change_of_a_later_run() {
+fn a_failed_run_reports_no_changes_despite_an_earlier_save() {
     let console = console_with(EXAMPLE);
     let version = console.get("/api/file").expect(200)["version"].clone();
     console.call("PUT", "/api/file", json!({ "text": format!("# edited\n{EXAMPLE}"), "basedOn": version })).expect(200);
@@ -152,10 +152,10 @@ fn a_password_is_never_shown_and_is_not_reused_after_a_failure() {
     let login = "    user: deploy\n    sudo: { passwordFrom: { prompt: The sudo password } }\n";
     let console = console_with(&EXAMPLE.replace("    user: root\n", login));
     let run = Run::start(&console, json!({ "type": "apply" }));
-    let asked = run.asks("secret");
-    assert_eq!(asked["question"]["text"], "The sudo password");
-    assert_eq!(run.answer(&asked, true).refusal(422), "console-run-needs-secret");
-    run.post("answer", json!({ "question": asked["question"]["id"], "confirmed": true, "secret": PASSWORD }))
+    let prompt = run.asks("secret");
+    assert_eq!(prompt["question"]["text"], "The sudo password");
+    assert_eq!(run.answer(&prompt, true).refusal(422), "console-run-needs-secret");
+    run.post("answer", json!({ "question": prompt["question"]["id"], "confirmed": true, "secret": PASSWORD }))
         .expect(204);
     assert!(!run.reaches("failed").to_string().contains(PASSWORD));
 
@@ -165,7 +165,7 @@ fn a_password_is_never_shown_and_is_not_reused_after_a_failure() {
 }
 
 #[test]
-fn a_host_may_be_only_in_the_applied_file() {
+fn operations_accept_hosts_that_are_missing_from_the_local_file() {
     let console = console_with(EXAMPLE);
     for operation in [
         json!({ "type": "exitMaintenance", "hosts": ["node9"] }),
@@ -178,7 +178,7 @@ fn a_host_may_be_only_in_the_applied_file() {
 }
 
 #[test]
-fn a_wrong_passphrase_is_asked_for_again() {
+fn a_wrong_ssh_key_passphrase_prompts_again() {
     let directory = tempfile::tempdir().unwrap();
     let key = directory.path().join("key");
     let mut keygen = Command::new("ssh-keygen");
@@ -193,7 +193,7 @@ fn a_wrong_passphrase_is_asked_for_again() {
 }
 
 #[test]
-fn a_hangup_stops_the_console_unless_it_is_ignored() {
+fn sighup_stops_the_console_unless_it_is_ignored() {
     use rustix::process::{Pid, Signal, kill_process};
 
     for is_ignored in [false, true] {

@@ -1,4 +1,4 @@
-//! Sessions, foreign requests and limits.
+//! Sessions, cross-origin requests, and rate and size limits.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -36,7 +36,7 @@ fn every_route_refuses_a_request_without_a_session() {
 }
 
 #[test]
-fn every_route_refuses_other_sites_and_foreign_hosts_despite_a_session() {
+fn every_route_refuses_cross_origin_requests_and_foreign_host_headers() {
     let console = Console::start();
     let session = ("authorization", console.authorization.as_str());
     let cases = [
@@ -109,7 +109,7 @@ fn errors_are_json_in_the_language_of_the_request() {
 }
 
 #[test]
-fn pages_may_load_nothing_from_another_origin() {
+fn the_content_security_policy_forbids_other_origins() {
     let console = Console::start();
     for path in ["/", "/hosts/node1", "/../../etc/passwd"] {
         let page = console.send("GET", path, &[], String::new());
@@ -121,11 +121,11 @@ fn pages_may_load_nothing_from_another_origin() {
 }
 
 #[test]
-fn an_unusable_path_or_port_is_refused_at_the_start() {
+fn an_unusable_path_or_port_is_refused_at_startup() {
     let (console, home) = (Console::start(), tempfile::tempdir().unwrap());
     let taken = console.origin.rsplit(':').next().unwrap();
-    for words in [&["missing/cluster.yaml"][..], &["."], &["-"], &["--port", taken]] {
-        let ended = quorate(home.path()).arg("console").args(words).output().unwrap();
-        assert_eq!((ended.status.code(), ended.stdout.len()), (Some(2), 0), "{words:?}");
+    for args in [&["missing/cluster.yaml"][..], &["."], &["-"], &["--port", taken]] {
+        let output = quorate(home.path()).arg("console").args(args).output().unwrap();
+        assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0), "{args:?}");
     }
 }

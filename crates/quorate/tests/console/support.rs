@@ -15,7 +15,7 @@ pub struct Console {
     links: BufReader<ChildStdout>,
     /// Such as `http://127.0.0.1:1234`.
     pub origin: String,
-    /// The secret of the link that has signed in.
+    /// The secret of the one-time link that was used to sign in.
     pub used_secret: String,
     pub authorization: String,
 }
@@ -34,7 +34,7 @@ impl Reply {
         serde_json::from_str(&self.text).unwrap_or_default()
     }
 
-    /// The code of the first error.
+    /// Asserts the status, and returns the code of the first error.
     #[track_caller]
     pub fn refusal(&self, status: u16) -> String {
         self.expect(status)["errors"][0]["code"].as_str().unwrap_or_else(|| panic!("{self:?}")).to_owned()
@@ -49,7 +49,7 @@ pub fn quorate(home: &Path) -> Command {
 }
 
 impl Console {
-    /// Signed in, in an empty directory.
+    /// Starts a console in an empty directory, and signs in.
     pub fn start() -> Self {
         let directory = tempfile::tempdir().unwrap();
         let mut command = quorate(directory.path());

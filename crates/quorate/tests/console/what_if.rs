@@ -1,4 +1,4 @@
-//! What-if agrees with `quorate survive --without`.
+//! The console's what-if analysis agrees with `quorate survive --without`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -11,7 +11,7 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().unwrap()
 }
 
-/// No host, each host, and each rack.
+/// The sets of failed hosts to test: none, each host, and each rack.
 fn selections(topology: &Value) -> BTreeSet<Vec<&str>> {
     let mut racks: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     let mut all = BTreeSet::from([vec![]]);

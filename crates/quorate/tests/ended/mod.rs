@@ -32,11 +32,11 @@ impl Ended {
     }
 
     #[track_caller]
-    pub fn assert_no_panic(&self, words: &[&str]) {
+    pub fn assert_no_panic(&self, args: &[&str]) {
         for text in ["panicked", "RUST_BACKTRACE", "unwrap", "src/"] {
-            assert!(!self.stderr.contains(text), "{words:?}: {}", self.stderr);
+            assert!(!self.stderr.contains(text), "{args:?}: {}", self.stderr);
         }
-        assert!([0, 1, 2, 3, 4].contains(&self.code), "{words:?} ended with {}", self.code);
+        assert!([0, 1, 2, 3, 4].contains(&self.code), "{args:?} ended with {}", self.code);
     }
 
     pub fn json(&self) -> serde_json::Value {

@@ -5,25 +5,25 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 /// The lines of one section of `offered.txt`.
-pub fn offered(part: &str) -> Vec<&'static str> {
-    let heading = format!("[{part}]");
+pub fn offered(section: &str) -> Vec<&'static str> {
+    let heading = format!("[{section}]");
     let lines = include_str!("offered.txt").lines().skip_while(|line| *line != heading).skip(1);
     let lines: Vec<_> = lines.take_while(|line| !line.is_empty()).collect();
-    assert!(!lines.is_empty(), "nothing is recorded of {part}");
+    assert!(!lines.is_empty(), "nothing is recorded of {section}");
     lines
 }
 
 #[track_caller]
-pub fn assert_still_offered(part: &str, now: &BTreeSet<String>) {
-    let gone: Vec<_> = offered(part).into_iter().filter(|line| !now.contains(*line)).collect();
-    assert!(gone.is_empty(), "{part} no longer has {gone:#?}");
+pub fn assert_still_offered(section: &str, current: &BTreeSet<String>) {
+    let missing: Vec<_> = offered(section).into_iter().filter(|line| !current.contains(*line)).collect();
+    assert!(missing.is_empty(), "{section} no longer has {missing:#?}");
 }
 
 /// Asserts that every recorded key is still present, with a value of the same type.
 #[track_caller]
-pub fn assert_json(part: &str, json: &Value) {
+pub fn assert_json(section: &str, json: &Value) {
     let has = |line: &&str| line.split_once(' ').is_some_and(|(path, kind)| has(json, path, kind));
-    assert_still_offered(part, &offered(part).into_iter().filter(has).map(str::to_owned).collect());
+    assert_still_offered(section, &offered(section).into_iter().filter(has).map(str::to_owned).collect());
 }
 
 fn has(json: &Value, path: &str, kind: &str) -> bool {

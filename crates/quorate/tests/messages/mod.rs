@@ -97,10 +97,10 @@ fn lookup(id: &str) -> &'static Pattern<&'static str> {
 
 /// One pattern for each combination of variants that the arguments allow.
 fn expand<'p>(pattern: &Pattern<&'p str>, arguments: &[(&str, String)], used: &mut BTreeSet<&'p str>) -> Vec<String> {
-    let given = |name: &str| arguments.iter().find(|(key, _)| *key == name).map(|(_, value)| value);
+    let argument = |name: &str| arguments.iter().find(|(key, _)| *key == name).map(|(_, value)| value);
     let mut patterns = vec![String::new()];
     for element in &pattern.elements {
-        let endings = match element {
+        let suffixes = match element {
             PatternElement::TextElement { value } => vec![(*value).to_owned()],
             PatternElement::Placeable { expression } => match expression {
                 Expression::Inline(InlineExpression::StringLiteral { value }) => vec![(*value).to_owned()],
@@ -110,11 +110,11 @@ fn expand<'p>(pattern: &Pattern<&'p str>, arguments: &[(&str, String)], used: &m
                 Expression::Inline(InlineExpression::VariableReference { id }) => {
                     used.insert(id.name);
                     let any = if MULTILINE.contains(&id.name) { ANY_LINES } else { ANY }.to_string();
-                    vec![given(id.name).map_or("*", String::as_str).replace('*', &any)]
+                    vec![argument(id.name).map_or("*", String::as_str).replace('*', &any)]
                 }
                 Expression::Select { selector: InlineExpression::VariableReference { id }, variants } => {
                     used.insert(id.name);
-                    let selected = given(id.name).and_then(|value| {
+                    let selected = argument(id.name).and_then(|value| {
                         let named = variants.iter().find(|variant| selects(&variant.key, value));
                         named.or_else(|| variants.iter().find(|variant| variant.default))
                     });
@@ -124,7 +124,7 @@ fn expand<'p>(pattern: &Pattern<&'p str>, arguments: &[(&str, String)], used: &m
                 other => panic!("unsupported expression {other:?}"),
             },
         };
-        patterns = patterns.iter().flat_map(|start| endings.iter().map(move |end| format!("{start}{end}"))).collect();
+        patterns = patterns.iter().flat_map(|start| suffixes.iter().map(move |end| format!("{start}{end}"))).collect();
     }
     patterns
 }

@@ -20,8 +20,8 @@ use wire::{Comparison, Difference, Facts, Interface, Note, ProbeKind, ProbeRepor
 
 fn facts(cluster: &Cluster) -> BTreeMap<HostName, Facts> {
     let interface = |h: &model::Host| Interface { name: "ens3".to_owned(), addresses: vec![(h.address, 24)] };
-    let of = |h: &model::Host| Facts { interfaces: vec![interface(h)], ..Facts::default() };
-    cluster.hosts.iter().map(|h| (h.name.clone(), of(h))).collect()
+    let host_facts = |h: &model::Host| Facts { interfaces: vec![interface(h)], ..Facts::default() };
+    cluster.hosts.iter().map(|h| (h.name.clone(), host_facts(h))).collect()
 }
 
 #[test]
@@ -48,8 +48,8 @@ fn a_new_component_needs_only_its_definition_and_registration() {
         },
     );
     assert_eq!(check::check(&plan), []);
-    let made: Vec<_> = plan.step("cache/node1/configure").unwrap().changes.iter().map(|c| c.key.as_str()).collect();
-    assert_eq!(made, ["package:redis-server", "file:/etc/redis/redis.conf"]);
+    let changed: Vec<_> = plan.step("cache/node1/configure").unwrap().changes.iter().map(|c| c.key.as_str()).collect();
+    assert_eq!(changed, ["package:redis-server", "file:/etc/redis/redis.conf"]);
     let run = plan.step("cache/node1/run").unwrap();
     assert!(run.changes[0].kind == ChangeKind::Start && run.awaits[0].component == "cache", "{run:?}");
 
@@ -74,8 +74,8 @@ fn a_new_component_needs_only_its_definition_and_registration() {
     assert!(content.contains("redis-cli") && content.contains("quorate_cache_items"), "{content}");
 
     // The status counts unhealthy members, which lower the failure tolerance.
-    let holds = |probe: &wire::Probe, here: bool| match probe.kind {
-        ProbeKind::Holds { .. } => [("holds".to_owned(), if here { "yes" } else { "no" }.to_owned())].into(),
+    let holds = |probe: &wire::Probe, is_holder: bool| match probe.kind {
+        ProbeKind::Holds { .. } => [("holds".to_owned(), if is_holder { "yes" } else { "no" }.to_owned())].into(),
         _ => BTreeMap::new(),
     };
     let report = |probe: wire::Probe, ok: bool, holder: bool| ProbeReport {
@@ -87,10 +87,10 @@ fn a_new_component_needs_only_its_definition_and_registration() {
         took_ms: 1,
     };
     let reports = |h: &model::Host| {
-        let well = |p: &wire::Probe| p.component != "cache" || h.name.as_str() == "node3";
+        let is_healthy = |p: &wire::Probe| p.component != "cache" || h.name.as_str() == "node3";
         probes(&cluster, h)
             .into_iter()
-            .map(|p| (well(&p), p))
+            .map(|p| (is_healthy(&p), p))
             .map(|(ok, p)| report(p, ok, h.name == "node3".into()))
             .collect()
     };
@@ -113,8 +113,8 @@ fn a_new_component_needs_only_its_definition_and_registration() {
     assert_eq!(trial.name, "stop cache node1");
     let prediction = Prediction::new(&cluster, &components::capabilities(&cluster), trial);
     assert!(prediction.capabilities.iter().all(|p| p.expected == Expected::Serves));
-    let means = AllowedMethods { lab: false, power: false };
-    assert!(drill::trials(&cluster, 1, true, means).iter().any(|t| t.name == "stop cache node2"));
+    let methods = AllowedMethods { lab: false, power: false };
+    assert!(drill::trials(&cluster, 1, true, methods).iter().any(|t| t.name == "stop cache node2"));
 
     // Its messages, in both languages.
     for (language, name) in [("en", "Redis"), ("zh-CN", "Redis 缓存")] {
@@ -124,13 +124,13 @@ fn a_new_component_needs_only_its_definition_and_registration() {
     }
 }
 
-/// Otherwise, each new engine would require changes to them.
+/// Otherwise, each new engine would require changes to these crates.
 #[test]
-fn planner_and_runner_name_no_engine() {
+fn planner_and_runner_sources_mention_no_engine() {
     const ENGINES: [&str; 10] =
         ["etcd", "galera", "mariadb", "maxscale", "haproxy", "keepalived", "nginx", "gluster", "ganesha", "kube"];
     let mut paths: Vec<_> = ["planner", "runner"].map(|name| PathBuf::from(format!("../{name}/src"))).into();
-    let (mut read, mut named) = (0, vec![]);
+    let (mut file_count, mut violations) = (0, vec![]);
     while let Some(path) = paths.pop() {
         if path.is_dir() {
             paths.extend(fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()));
@@ -139,9 +139,9 @@ fn planner_and_runner_name_no_engine() {
         let text = fs::read_to_string(&path).unwrap().to_lowercase();
         let code =
             text.lines().take_while(|line| *line != "#[cfg(test)]").filter(|line| !line.trim().starts_with("//"));
-        let names = |line: &&str| ENGINES.iter().any(|engine| line.contains(engine));
-        named.extend(code.filter(names).map(|line| format!("{}: {line}", path.display())));
-        read += 1;
+        let mentions_engine = |line: &&str| ENGINES.iter().any(|engine| line.contains(engine));
+        violations.extend(code.filter(mentions_engine).map(|line| format!("{}: {line}", path.display())));
+        file_count += 1;
     }
-    assert!(read > 0 && named.is_empty(), "{named:#?}");
+    assert!(file_count > 0 && violations.is_empty(), "{violations:#?}");
 }

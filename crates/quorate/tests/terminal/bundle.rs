@@ -30,23 +30,23 @@ fn stocked() -> Place {
 }
 
 #[track_caller]
-fn ends(code: i32, ended: Ended, said: &[Expected]) -> String {
+fn ends(code: i32, ended: Ended, expected: &[Expected]) -> String {
     let all = format!("{}{}", ended.stdout, ended.stderr);
-    assert!(ended.code == code && said.iter().all(|words| all.says(words)), "{}: {all}", ended.code);
+    assert!(ended.code == code && expected.iter().all(|text| all.says(text)), "{}: {all}", ended.code);
     ended.stdout
 }
 
 #[test]
-fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
+fn a_split_bundle_is_an_oci_layout_with_a_signed_repository() {
     let place = stocked();
     let saved = format!("\u{feff}{}", RECIPE.replace("name: ", "name：").replace('\n', "\r\n"));
     fs::write(place.path().join("bundle.yaml"), saved).unwrap();
-    let made = ends(
+    let created = ends(
         0,
         place.run(&["bundle", "create", "--part-size", "1M"]),
         &["bundle.tar.003".into(), "images 1, charts 1, files 2".into()],
     );
-    let signer = made.rsplit("signer: ").next().unwrap().trim();
+    let signer = created.rsplit("signer: ").next().unwrap().trim();
     let verified = ends(0, place.run(&["bundle", "verify", "--signer", signer]), &[msg!("bundle-signer-matches")]);
     assert!(!verified.says(msg!("bundle-signer")), "{verified}");
     ends(0, place.run(&["bundle", "verify"]), &[msg!("bundle-signer-unchecked"), signer.into()]);
@@ -62,7 +62,7 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
     fs::write(place.path().join("key.asc"), signer::keyring(signer).unwrap()).unwrap();
     let blob = |path: &str| format!("out/blobs/{}", listed["files"][path].as_str().unwrap().replace(':', "/"));
     let (release, index) = (blob("debian/InRelease"), blob("charts/index.yaml"));
-    let by_hand = format!(
+    let script = format!(
         "set -e; mkdir out; cat bundle.tar.* | tar -xC out; test -e out/oci-layout; cmp big.iso {}; cat {index}
          sed '/^[-=]/d' key.asc | base64 -d > key.gpg; gpgv --keyring ./key.gpg {release}",
         blob("files/big.iso")
@@ -70,7 +70,7 @@ fn a_bundle_in_parts_is_an_image_layout_with_a_signed_repository() {
     if without_lab::has_tool("gpgv") {
         ends(
             0,
-            place.shell(&by_hand),
+            place.shell(&script),
             &["Good signature".into(), r#""appVersion": "1.10""#.into(), r#""hidden": "true""#.into()],
         );
     }
@@ -129,8 +129,8 @@ fn an_incremental_bundle_contains_only_the_difference() {
 /// a chart repository, and logs all requests.
 fn awkward_server(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
     let (listener, directory) = (TcpListener::bind("127.0.0.1:0").unwrap(), directory.to_owned());
-    let (address, asked) = (listener.local_addr().unwrap().to_string(), Arc::<Mutex<Vec<String>>>::default());
-    let (own, log) = (address.clone(), Arc::clone(&asked));
+    let (address, requests) = (listener.local_addr().unwrap().to_string(), Arc::<Mutex<Vec<String>>>::default());
+    let (server_address, log) = (address.clone(), Arc::clone(&requests));
     let read = move |name: &str| fs::read(directory.join(name)).unwrap();
     let blob =
         move |read: &dyn Fn(&str) -> Vec<u8>, digest: &str| read(&format!("image/blobs/{}", digest.replace(':', "/")));
@@ -148,7 +148,7 @@ fn awkward_server(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
             };
             let (status, body) = match path.split('/').nth(1).unwrap() {
                 "v2" if authorization != "Bearer good" => {
-                    (format!("401 No\r\nwww-authenticate: Bearer realm=\"http://{own}/token/\""), vec![])
+                    (format!("401 No\r\nwww-authenticate: Bearer realm=\"http://{server_address}/token/\""), vec![])
                 }
                 "v2" if last == "1.2.0_b" => ("200 OK".to_owned(), read("chart.json")),
                 "v2" if last == "1" => ("200 OK".to_owned(), blob(&read, top().as_str().unwrap())),
@@ -172,13 +172,13 @@ fn awkward_server(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
             let _ = stream.write_all(&[head.as_bytes(), &body[..sent]].concat());
         }
     });
-    (address, asked)
+    (address, requests)
 }
 
 #[test]
-fn all_failures_are_listed_and_the_next_run_resumes() {
+fn all_download_failures_are_listed_and_the_next_run_resumes() {
     let place = stocked();
-    let (server, asked) = awkward_server(place.path());
+    let (server, requests) = awkward_server(place.path());
     let create = |tags: &str, version: &str, files: &str| {
         let images: Vec<_> = tags.split(' ').map(|tag| format!("'{server}/web:{tag}'")).collect();
         let chart = format!("{{ from: 'http://{server}/charts', name: web, version: {version} }}");
@@ -207,7 +207,7 @@ fn all_failures_are_listed_and_the_next_run_resumes() {
         ],
     );
     let stored = || {
-        std::mem::take(&mut *asked.lock().unwrap())
+        std::mem::take(&mut *requests.lock().unwrap())
             .into_iter()
             .filter(|line| line.starts_with("/store"))
             .collect::<Vec<_>>()
@@ -215,7 +215,7 @@ fn all_failures_are_listed_and_the_next_run_resumes() {
     let first = stored();
     assert!(
         first.len() == 4 && first.iter().filter(|line| line.contains("Some(")).count() == 2,
-        "each goes on where it broke: {first:?}"
+        "each download resumes at its offset: {first:?}"
     );
     assert!(first.iter().all(|line| !line.contains("Bearer")), "no token follows a redirect: {first:?}");
     ends(0, create("1", "1.2.0+b", ""), &["images 1, charts 1".into()]);
@@ -224,7 +224,7 @@ fn all_failures_are_listed_and_the_next_run_resumes() {
 }
 
 #[test]
-fn a_file_or_chart_needs_no_keys() {
+fn a_recipe_accepts_a_plain_path_for_a_file_or_chart() {
     let place = stocked();
     fs::write(
         place.path().join("bundle.yaml"),
@@ -238,7 +238,7 @@ fn a_file_or_chart_needs_no_keys() {
 }
 
 #[test]
-fn a_chart_comes_from_a_registry() {
+fn a_chart_is_pulled_from_an_oci_registry() {
     let place = stocked();
     let (packed, blobs) = (fs::read(place.path().join("web.tgz")).unwrap(), place.path().join("image/blobs/sha256"));
     let digest = net::hash::digest_bytes(&packed);
@@ -260,7 +260,7 @@ fn a_chart_comes_from_a_registry() {
 }
 
 #[test]
-fn likely_mistakes_are_reported() {
+fn likely_recipe_and_option_mistakes_are_reported() {
     let place = stocked();
     fs::create_dir(place.path().join("disk")).unwrap();
     let files = RECIPE.replace("{ from: big.iso }", "{ from: web.tgz, as: bin/ }, { from: disk }");

@@ -1,4 +1,4 @@
-//! Bundles that are derived from a cluster file. Scripts stand in for kubeadm and Helm; the lab tests use the real ones.
+//! Bundles derived from a cluster file. Scripts stand in for kubeadm and Helm; the lab tests use the real ones.
 
 use std::fs;
 
@@ -8,7 +8,7 @@ use crate::messages::{Expected, Says, msg};
 use crate::run::Place;
 use crate::wares::{image, noise};
 
-/// Helm prints the chart's pod, and another one if a value asks for it.
+/// The fake Helm prints the chart's pod, and a second pod if the values contain `extraPod`.
 const SOURCES: &str = r#"set -e
 mkdir -p k/v1.34.3/bin/linux/$arch helm/$system chart
 for name in kubeadm kubelet kubectl; do
@@ -86,10 +86,10 @@ impl Site {
 
     /// Any download fails at a closed local port.
     #[track_caller]
-    fn ends(&self, code: i32, words: &str, said: &[Expected]) -> String {
-        let ended = self.0.shell(&format!("all_proxy=http://127.0.0.1:1 $quorate {words}"));
+    fn ends(&self, code: i32, args: &str, expected: &[Expected]) -> String {
+        let ended = self.0.shell(&format!("all_proxy=http://127.0.0.1:1 $quorate {args}"));
         let all = format!("{}{}", ended.stdout, ended.stderr);
-        assert!(ended.code == code && said.iter().all(|words| all.says(words)), "{}: {all}", ended.code);
+        assert!(ended.code == code && expected.iter().all(|text| all.says(text)), "{}: {all}", ended.code);
         all
     }
 
@@ -107,9 +107,9 @@ fn a_bundle_has_helm_the_chart_and_the_platforms_images() {
     assert_eq!(site.listed("bundle.tar", "images"), images);
     let helm = format!("helm-v4.2.0-linux-{}.tar.gz", wire::Architecture::NATIVE.debian());
     let files = site.listed("bundle.tar", "files");
-    let of_platform: Vec<_> = files.iter().filter_map(|path| path.strip_prefix("files/platform/")).collect();
+    let platform_files: Vec<_> = files.iter().filter_map(|path| path.strip_prefix("files/platform/")).collect();
     let chart = ["rancher-2-2.14.4.images", "rancher-2-2.14.4.tgz", "rancher-2-2.14.4.tgz.sha256"];
-    assert_eq!(of_platform, [&[helm.as_str(), &format!("{helm}.sha256sum")][..], &chart].concat());
+    assert_eq!(platform_files, [&[helm.as_str(), &format!("{helm}.sha256sum")][..], &chart].concat());
     assert!(files.iter().any(|path| path.ends_with("/kubelet")), "{files:?}");
 }
 
@@ -125,7 +125,7 @@ fn the_first_bundle_sets_the_signer_and_another_key_is_refused() {
 }
 
 #[test]
-fn apply_names_everything_that_the_bundle_lacks_before_it_connects() {
+fn apply_lists_all_content_missing_from_the_bundle_before_it_connects() {
     let site = Site::new();
     site.ends(0, "bundle create", &[]);
     let lacks = |names: &str| {
@@ -140,7 +140,7 @@ fn apply_names_everything_that_the_bundle_lacks_before_it_connects() {
 }
 
 #[test]
-fn a_registry_that_nodes_would_not_ask_the_pair_for_is_refused() {
+fn images_from_an_unmirrored_registry_are_refused() {
     let site = Site::new();
     site.edit("team/hidden", "hub.example.com/hidden");
     assert_eq!(site.0.shell("sed -i 's|team/hidden|hub.example.com/hidden|' bundle.yaml").code, 0);
@@ -174,9 +174,10 @@ fn a_wrong_chart_and_a_failing_helm_leave_no_bundle_and_show_no_secret() {
     site.edit(&pin, "install: { valuesFiles: [secret.yaml],");
     site.ends(2, "bundle create", &[msg!("note-source-missing")]);
     fs::write(site.0.path().join("secret.yaml"), "password: breaks-helm\n").unwrap();
-    let said = site.ends(1, "bundle create", &[msg!("note-bundle-helm-failed", said = "Error: bad value [redacted]")]);
-    assert!(!said.contains("--debug") && !said.contains("recipe"), "{said}");
-    assert!(!said.contains("breaks-helm") && !site.0.path().join("bundle.tar").exists(), "{said}");
+    let output =
+        site.ends(1, "bundle create", &[msg!("note-bundle-helm-failed", said = "Error: bad value [redacted]")]);
+    assert!(!output.contains("--debug") && !output.contains("recipe"), "{output}");
+    assert!(!output.contains("breaks-helm") && !site.0.path().join("bundle.tar").exists(), "{output}");
 }
 
 #[test]

@@ -110,7 +110,7 @@ fn write(place: &Place, name: &str, text: &str) {
     fs::write(place.path().join(name), text).unwrap();
 }
 
-/// Returns the messages. Every password in these tests contains `hunter`, which must appear nowhere.
+/// Runs `bundle create` and returns its stderr. Every password in these tests contains `hunter`, which must not leak.
 #[track_caller]
 fn create(place: &Place, code: i32, recipe: &str, variables: &[(&str, &str)]) -> String {
     write(place, "bundle.yaml", &format!("name: site\n{recipe}"));
@@ -250,10 +250,10 @@ fn a_chart_repository_login_is_sent_only_to_its_origin() {
     let cdn = Server::start(move |_| ok(packed.clone()));
     let elsewhere = format!("http://{}/web.tgz", cdn.address);
     let server = Server::self_signed(&place, move |request| {
-        let own = request.lines().find_map(|line| line.strip_prefix("host: ")).unwrap();
+        let authority = request.lines().find_map(|line| line.strip_prefix("host: ")).unwrap();
         let entry = |url: &str| json!([{ "version": "1.0.0", "urls": [url] }]);
         let entries = json!({
-            "absolute": entry(&format!("https://{own}/web.tgz")),
+            "absolute": entry(&format!("https://{authority}/web.tgz")),
             "relative": entry("../web.tgz"),
             "foreign": entry(&elsewhere),
         });

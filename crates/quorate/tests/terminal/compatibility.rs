@@ -4,7 +4,7 @@ use crate::format_1::{assert_json, assert_still_offered, offered};
 use crate::run::Place;
 
 #[test]
-fn every_command_has_its_flags() {
+fn every_command_keeps_its_released_flags() {
     let place = Place::new();
     for line in ["flags", "dba2f92f flags"].into_iter().flat_map(offered) {
         let (command, flags) = line.split_once('|').unwrap();
@@ -32,8 +32,8 @@ fn json_keys_and_alert_names_are_kept() {
         ("survive", &["survive", "--json"]),
         ("survive-without", &["survive", "--json", "--without", "node1"]),
     ];
-    for (part, words) in lines {
-        assert_json(part, &serde_json::from_str(&place.run(words).stdout).unwrap());
+    for (section, args) in lines {
+        assert_json(section, &serde_json::from_str(&place.run(args).stdout).unwrap());
     }
     for (kind, example) in [
         ("galera", crate::run::EXAMPLE),

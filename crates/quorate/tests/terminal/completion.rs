@@ -4,17 +4,17 @@ use crate::run::Place;
 
 /// The completion candidates for the last of `words`.
 fn offered(place: &Place, words: &[&str]) -> String {
-    let mut asked = place.program();
-    asked.env("QUORATE_COMPLETE", "fish").arg("--").arg("quorate").args(words);
-    String::from_utf8(asked.output().unwrap().stdout).unwrap()
+    let mut command = place.program();
+    command.env("QUORATE_COMPLETE", "fish").arg("--").arg("quorate").args(words);
+    String::from_utf8(command.output().unwrap().stdout).unwrap()
 }
 
-fn names(offered: &str) -> Vec<&str> {
-    offered.lines().filter_map(|l| l.split('\t').next()).collect()
+fn names(output: &str) -> Vec<&str> {
+    output.lines().filter_map(|l| l.split('\t').next()).collect()
 }
 
 #[test]
-fn commands_hosts_and_components_are_offered() {
+fn commands_hosts_and_components_are_completed() {
     let place = Place::new();
     assert_eq!(names(&offered(&place, &["sta"])), ["status"]);
     let parts = offered(&place, &["plan", "--only", ""]);
@@ -22,7 +22,7 @@ fn commands_hosts_and_components_are_offered() {
     for part in ["node1", "node3", "etcd", "galera"] {
         assert!(parts.contains(&part), "{part}: {parts:?}");
     }
-    assert!(!parts.contains(&"glusterfs"), "what the cluster does not have: {parts:?}");
+    assert!(!parts.contains(&"glusterfs"), "the cluster has no glusterfs: {parts:?}");
     std::fs::write(place.path().join("other.yaml"), crate::run::EXAMPLE.replace("node1", "alpha")).unwrap();
     assert_eq!(names(&offered(&place, &["plan", "other.yaml", "--only", "al"])), ["alpha"]);
     assert_eq!(names(&offered(&place, &["db", "reinit", "node2"])), ["node2"]);
@@ -84,5 +84,5 @@ fn there_is_a_manual_page_for_each_command() {
     assert!(page("quorate.1").contains("quorate"));
     assert!(page("quorate-plan.1").contains("diff for every file"));
     assert!(page("quorate-db-restore.1").contains("live database"));
-    assert!(!place.path().join("share/man1/quorate-helper.1").exists(), "what hosts run is nobody's command");
+    assert!(!place.path().join("share/man1/quorate-helper.1").exists(), "internal commands have no manual page");
 }

@@ -20,23 +20,23 @@ fn help_lists_the_commands_in_workflow_order() {
 }
 
 #[test]
-fn each_command_names_the_next_one_on_a_terminal() {
+fn commands_suggest_the_next_step_only_on_a_terminal() {
     let place = Place::new();
-    let said = place.terminal(80, "$quorate init -o 'my hosts.yaml'").stdout;
-    assert!(said.contains("quorate check 'my hosts.yaml'"), "{said}");
-    let said = place.terminal(80, "$quorate check").stdout;
-    assert!(said.contains("`quorate check --hosts`"), "{said}");
+    let output = place.terminal(80, "$quorate init -o 'my hosts.yaml'").stdout;
+    assert!(output.contains("quorate check 'my hosts.yaml'"), "{output}");
+    let output = place.terminal(80, "$quorate check").stdout;
+    assert!(output.contains("`quorate check --hosts`"), "{output}");
     let ended = place.run(&["check"]);
     assert!(ended.stderr.is_empty() && !ended.stdout.contains("Next"), "{ended:?}");
 }
 
 #[test]
-fn help_and_usage_errors_follow_the_language() {
+fn help_and_usage_errors_are_translated() {
     let place = Place::new();
-    for words in [&["--help"][..], &["plan", "--help"], &["help", "db", "restore"], &["db"], &["lab", "up", "-h"]] {
-        let ended = place.run(&[&["--lang", "zh-CN"], words].concat());
+    for args in [&["--help"][..], &["plan", "--help"], &["help", "db", "restore"], &["db"], &["lab", "up", "-h"]] {
+        let ended = place.run(&[&["--lang", "zh-CN"], args].concat());
         let text = format!("{}{}", ended.stdout, ended.stderr);
-        assert!(chinese(&text) > 20, "{words:?}: {text}");
+        assert!(chinese(&text) > 20, "{args:?}: {text}");
         for english in [
             "Usage:",
             "Options:",
@@ -48,7 +48,7 @@ fn help_and_usage_errors_follow_the_language() {
             "default:",
             "possible values",
         ] {
-            assert!(!text.contains(english), "{words:?}: {english} in {text}");
+            assert!(!text.contains(english), "{args:?}: {english} in {text}");
         }
     }
     let ended = place.run(&["plan", "--bogus", "--lang=zh-CN"]);

@@ -14,14 +14,14 @@ fn arguments_subjects_and_variants_must_match() {
 }
 
 #[test]
-fn only_quoted_output_spans_lines() {
+fn only_multiline_arguments_match_across_lines() {
     assert!(!"kubelet a\nb runs on c".says(msg!("note-kubernetes-kubelets")));
     assert!("a\nb (c)".says(msg!("note-ssh-unreachable", error = "a*", address = "c")));
 }
 
 #[test]
 #[should_panic(expected = "unknown message")]
-fn an_unknown_id_panics() {
+fn an_unknown_message_id_panics() {
     msg!("note-misspelt");
 }
 

@@ -10,7 +10,7 @@ use crate::run::{EXAMPLE, Place};
 #[test]
 fn a_closed_pipe_is_not_an_error() {
     let place = Place::new();
-    for words in [
+    for args in [
         "--help",
         "help db",
         "init",
@@ -27,17 +27,17 @@ fn a_closed_pipe_is_not_an_error() {
     ] {
         // `true` reads nothing, and exits before much is written.
         for line in [
-            format!("$quorate {words} | true; exit ${{PIPESTATUS[0]}}"),
-            format!("$quorate {words} 2>&1 | true; exit ${{PIPESTATUS[0]}}"),
-            format!("$quorate {words} >&- 2>&-"),
+            format!("$quorate {args} | true; exit ${{PIPESTATUS[0]}}"),
+            format!("$quorate {args} 2>&1 | true; exit ${{PIPESTATUS[0]}}"),
+            format!("$quorate {args} >&- 2>&-"),
         ] {
             let ended = place.shell(&line);
             assert!([0, 2].contains(&ended.code), "{line}: {ended:?}");
         }
         let mut child = place.program();
-        let mut child = child.args(words.split(' ')).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child = child.args(args.split(' ')).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         drop((child.stdout.take(), child.stderr.take()));
-        assert!(matches!(child.wait().unwrap().code(), Some(0 | 2)), "{words}");
+        assert!(matches!(child.wait().unwrap().code(), Some(0 | 2)), "{args}");
     }
 }
 
@@ -51,7 +51,7 @@ fn output_to_a_full_disk_is_an_error() {
 }
 
 #[test]
-fn arguments_need_not_be_utf8() {
+fn non_utf8_arguments_are_handled_without_a_panic() {
     let place = Place::new();
     let name = OsStr::from_bytes(b"clust\xe9r.yaml");
     std::fs::write(place.path().join(name), EXAMPLE).unwrap();
@@ -59,29 +59,28 @@ fn arguments_need_not_be_utf8() {
         let ended = place.run_os(&[OsStr::new(command), name]);
         assert_eq!(ended.code, 0, "{command}: {ended:?}");
     }
-    let odd = OsStr::from_bytes(b"\xff");
-    for words in [
-        &[odd][..],
-        &[OsStr::new("verdict"), odd],
-        &[OsStr::new("--lang"), odd, OsStr::new("check")],
-        &[OsStr::new("plan"), OsStr::new("--only"), odd],
-        &[OsStr::new("plan"), odd],
-        &[OsStr::new("init"), OsStr::new("--preset"), odd],
+    let invalid_utf8 = OsStr::from_bytes(b"\xff");
+    for args in [
+        &[invalid_utf8][..],
+        &[OsStr::new("verdict"), invalid_utf8],
+        &[OsStr::new("--lang"), invalid_utf8, OsStr::new("check")],
+        &[OsStr::new("plan"), OsStr::new("--only"), invalid_utf8],
+        &[OsStr::new("plan"), invalid_utf8],
+        &[OsStr::new("init"), OsStr::new("--preset"), invalid_utf8],
     ] {
-        assert!([1, 2].contains(&place.run_os(words).code), "{words:?}");
+        assert!([1, 2].contains(&place.run_os(args).code), "{args:?}");
     }
 }
 
 #[test]
-fn a_terminal_may_be_one_column_wide() {
+fn output_works_on_a_terminal_of_one_column() {
     let place = Place::new();
     std::fs::write(place.path().join("wrong.yaml"), EXAMPLE.replace("failureDomain", "failureDomian")).unwrap();
     for columns in [0, 1, 2, 10] {
-        for (words, code) in [("--help", 0), ("plan --help", 0), ("check", 0), ("survive", 0), ("check wrong.yaml", 2)]
-        {
+        for (args, code) in [("--help", 0), ("plan --help", 0), ("check", 0), ("survive", 0), ("check wrong.yaml", 2)] {
             for language in ["en", "zh-CN"] {
-                let ended = place.terminal(columns, &format!("$quorate {words} --lang {language}"));
-                assert_eq!(ended.code, code, "{columns} columns, {words}: {ended:?}");
+                let ended = place.terminal(columns, &format!("$quorate {args} --lang {language}"));
+                assert_eq!(ended.code, code, "{columns} columns, {args}: {ended:?}");
             }
         }
     }

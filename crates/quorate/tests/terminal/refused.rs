@@ -16,16 +16,16 @@ fn json_lists_every_problem_with_its_position() {
     std::fs::write(place.path().join("cluster.yaml"), misspelt(40)).unwrap();
     for language in ["en", "zh-CN"] {
         let ended = place.run(&["check", "--json", "--lang", language]);
-        let said: serde_json::Value = serde_json::from_str(&ended.stdout).unwrap();
-        let errors = said["errors"].as_array().unwrap();
-        assert_eq!((ended.code, errors.len()), (2, 40), "{said}");
+        let json: serde_json::Value = serde_json::from_str(&ended.stdout).unwrap();
+        let errors = json["errors"].as_array().unwrap();
+        assert_eq!((ended.code, errors.len()), (2, 40), "{json}");
         assert_eq!((&errors[0]["code"], &errors[0]["args"]["nearest"]), (&"unknown-key".into(), &"address".into()));
         let line = misspelt(40).lines().position(|line| line.contains("adress")).unwrap() + 1;
         assert_eq!(errors[0]["line"], line);
     }
     let ended = place.run(&["check", "--json", "nowhere.yaml"]);
-    let said: serde_json::Value = serde_json::from_str(&ended.stdout).unwrap();
-    assert_eq!((ended.code, &said["errors"][0]["code"]), (2, &"file-unreadable".into()));
+    let json: serde_json::Value = serde_json::from_str(&ended.stdout).unwrap();
+    assert_eq!((ended.code, &json["errors"][0]["code"]), (2, &"file-unreadable".into()));
 }
 
 #[test]
@@ -58,8 +58,8 @@ fn inconsistent_rack_spellings_are_reported_once() {
     std::fs::write(place.path().join("cluster.yaml"), text).unwrap();
     let ended = place.run(&["check"]);
     assert!(ended.code == 0 && ended.stderr.lines().count() == 2 && ended.stderr.contains("counts as"), "{ended:?}");
-    let said: serde_json::Value = serde_json::from_str(&place.run(&["check", "--json"]).stdout).unwrap();
-    assert_eq!((&said["hosts"], said["warnings"].as_array().map(Vec::len)), (&93.into(), Some(1)));
+    let json: serde_json::Value = serde_json::from_str(&place.run(&["check", "--json"]).stdout).unwrap();
+    assert_eq!((&json["hosts"], json["warnings"].as_array().map(Vec::len)), (&93.into(), Some(1)));
 }
 
 #[test]
@@ -75,8 +75,8 @@ fn a_port_conflict_and_a_missing_certificate_are_reported_without_hosts() {
             && ended.says(msg!("note-tls-unreadable", path = "site.pem")),
         "{ended}"
     );
-    let said: serde_json::Value = serde_json::from_str(&place.run(&["check", "--json"]).stdout).unwrap();
-    assert_eq!(said["warnings"].as_array().map(Vec::len), Some(2));
+    let json: serde_json::Value = serde_json::from_str(&place.run(&["check", "--json"]).stdout).unwrap();
+    assert_eq!(json["warnings"].as_array().map(Vec::len), Some(2));
 }
 
 #[test]
@@ -94,16 +94,16 @@ fn check_warns_if_rainbonds_installer_would_overwrite_etcd() {
 #[test]
 fn etcd_port_conflicts_and_keys_without_a_value_are_reported() {
     let place = Place::new();
-    for (more, said) in [
+    for (entry, expected) in [
         ("etcd: { clientPort: 22 }", "etcd and SSH both need TCP port 22 on node1"),
         ("etcd: { peerPort: 4567 }", "etcd and galera both need TCP port 4567"),
         ("notify:", "`notify` on line"),
         ("etcd: { clientPort: 12379 }", ""),
     ] {
-        std::fs::write(place.path().join("cluster.yaml"), format!("{EXAMPLE}  {more}\n")).unwrap();
+        std::fs::write(place.path().join("cluster.yaml"), format!("{EXAMPLE}  {entry}\n")).unwrap();
         let ended = place.run(&["check"]);
         assert!(
-            ended.code == 0 && ended.stderr.contains(said) && ended.stderr.is_empty() == said.is_empty(),
+            ended.code == 0 && ended.stderr.contains(expected) && ended.stderr.is_empty() == expected.is_empty(),
             "{ended:?}"
         );
     }

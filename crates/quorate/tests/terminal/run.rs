@@ -33,12 +33,12 @@ impl Place {
         self.at_home(Command::new(env!("CARGO_BIN_EXE_quorate")))
     }
 
-    pub fn run(&self, words: &[&str]) -> Ended {
-        self.run_os(words)
+    pub fn run(&self, args: &[&str]) -> Ended {
+        self.run_os(args)
     }
 
-    pub fn run_os(&self, words: &[impl AsRef<OsStr>]) -> Ended {
-        self.program().args(words).output().unwrap().into()
+    pub fn run_os(&self, args: &[impl AsRef<OsStr>]) -> Ended {
+        self.program().args(args).output().unwrap().into()
     }
 
     /// Runs a shell command line, in which the binary is `$quorate`.

@@ -8,9 +8,9 @@ use serde_json::Value;
 use crate::messages::{Says, msg};
 use crate::run::Ended;
 
-fn run(directory: &Path, words: &[&str]) -> Ended {
+fn run(directory: &Path, args: &[&str]) -> Ended {
     Command::new(env!("CARGO_BIN_EXE_quorate"))
-        .args(words)
+        .args(args)
         .current_dir(directory)
         .env("LANG", "C")
         .output()
@@ -28,9 +28,12 @@ fn with_example() -> tempfile::TempDir {
 #[test]
 fn single_points_of_failure_are_listed_with_remedies() {
     let directory = with_example();
-    let said = run(directory.path(), &["survive", "c.yaml"]).expect(0).stdout;
-    assert!(said.says(msg!("page-single-ends", capabilities = "control plane, database*").on("host node4")), "{said}");
-    assert!(said.says(msg!("page-remedy-mariadb")), "{said}");
+    let output = run(directory.path(), &["survive", "c.yaml"]).expect(0).stdout;
+    assert!(
+        output.says(msg!("page-single-ends", capabilities = "control plane, database*").on("host node4")),
+        "{output}"
+    );
+    assert!(output.says(msg!("page-remedy-mariadb")), "{output}");
     let page = directory.path().join("page.html");
     run(directory.path(), &["survive", "c.yaml", "--lang", "zh-CN", "--html", page.to_str().unwrap()]).expect(0);
     assert!(std::fs::read_to_string(page).unwrap().starts_with("<!DOCTYPE html>"));
@@ -56,16 +59,19 @@ fn fault_trees_round_trip_through_open_psa() {
     for capability in capabilities {
         let name = &capability["capability"];
         let top = read.as_array().unwrap().iter().find(|t| t["faultTree"] == *name).unwrap();
-        let (theirs, ours) =
+        let (failure_probability, availability) =
             (top["probability"].as_f64().unwrap(), capability["availability"]["availability"].as_f64().unwrap());
-        assert!((1.0 - theirs - ours).abs() < 1e-12, "{name}: {theirs} {ours}");
+        assert!(
+            (1.0 - failure_probability - availability).abs() < 1e-12,
+            "{name}: {failure_probability} {availability}"
+        );
         let singles = |count: &Value| count.as_str().unwrap_or("0").to_owned();
         assert_eq!(singles(&top["cutSets"][1]), singles(&capability["cutSets"][0]), "{name}");
     }
 }
 
 #[test]
-fn an_invalid_model_is_refused_with_the_position() {
+fn an_invalid_open_psa_model_is_refused_with_the_position() {
     let directory = tempfile::tempdir().unwrap();
     let gate =
         |name: &str, input: &str| format!("<define-gate name=\"{name}\"><gate name=\"{input}\"/></define-gate>\n");
@@ -75,8 +81,8 @@ fn an_invalid_model_is_refused_with_the_position() {
         gate("b", "a")
     );
     std::fs::write(directory.path().join("m.xml"), model).unwrap();
-    let said = run(directory.path(), &["survive", "--open-psa", "m.xml"]).expect(2).stderr;
-    assert!(said.contains("m.xml:") && said.contains("a → b"), "{said}");
-    let said = run(directory.path(), &["survive", "--open-psa", "nothing.xml"]).expect(2).stderr;
-    assert!(said.contains("nothing.xml"), "{said}");
+    let output = run(directory.path(), &["survive", "--open-psa", "m.xml"]).expect(2).stderr;
+    assert!(output.contains("m.xml:") && output.contains("a → b"), "{output}");
+    let output = run(directory.path(), &["survive", "--open-psa", "nothing.xml"]).expect(2).stderr;
+    assert!(output.contains("nothing.xml"), "{output}");
 }

@@ -7,12 +7,12 @@ use crate::messages::{Expected, Says, msg};
 use crate::run::Ended;
 
 /// Runs the binary without hosts.
-fn run(directory: &Path, words: &[&str]) -> Ended {
+fn run(directory: &Path, args: &[&str]) -> Ended {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
-    command.args(words).current_dir(directory).env("XDG_STATE_HOME", directory.join("state")).env("LANG", "C");
+    command.args(args).current_dir(directory).env("XDG_STATE_HOME", directory.join("state")).env("LANG", "C");
     command.env_remove("SSH_AUTH_SOCK");
     let ended: Ended = command.stdin(Stdio::null()).output().unwrap().into();
-    ended.assert_no_panic(words);
+    ended.assert_no_panic(args);
     ended
 }
 
@@ -62,11 +62,11 @@ fn invalid_files_are_refused_with_a_position_and_a_hint() {
         ),
         ("binary", "\u{0}\u{1}\u{fffd}: [".to_owned(), &["cluster.yaml:".into()]),
     ];
-    for (name, text, said) in cases {
+    for (name, text, expectations) in cases {
         std::fs::write(path("cluster.yaml"), text).unwrap();
         for command in ["check", "plan", "apply", "status", "destroy"] {
             let ended = run(directory.path(), &[command]).expect(2);
-            for expected in said {
+            for expected in expectations {
                 assert!(ended.stderr.says(expected), "{name}, {command}: {expected:?} is not in {}", ended.stderr);
             }
             assert!(!ended.stderr.contains("hunter2"), "{name}: a password is shown");
@@ -97,14 +97,14 @@ fn invalid_files_are_refused_with_a_position_and_a_hint() {
         (password("empty"), &[msg!("note-secret-file-empty", what = "file")]),
         (password("blank"), &[msg!("note-secret-file-empty", what = "line")]),
     ];
-    for (login, said) in cases {
+    for (login, expectations) in cases {
         std::fs::write(path("cluster.yaml"), replaced(old_key, &login)).unwrap();
         run(directory.path(), &["check"]).expect(0);
         let ended = run(directory.path(), &["plan"]).expect(2);
-        assert!(said.iter().all(|text| ended.stderr.says(text)), "{login}: {}", ended.stderr);
+        assert!(expectations.iter().all(|text| ended.stderr.says(text)), "{login}: {}", ended.stderr);
         assert!(!ended.stderr.contains("hunter2"), "{login}: a password is shown");
     }
-    assert!(!path("state").exists(), "nothing was remembered of a file that is wrong");
+    assert!(!path("state").exists(), "an invalid file must create no state");
 }
 
 #[test]
@@ -131,19 +131,19 @@ fn invalid_arguments_are_refused_and_errors_are_translated() {
         (&["plan", "--bogus"], "--bogus"),
         (&["init", "-o", "cluster.yaml"], "cluster.yaml"),
     ];
-    for (words, said) in cases {
-        let ended = run(directory.path(), words);
-        assert_eq!(ended.code, 2, "{words:?}: {ended:?}");
-        assert!(ended.stderr.contains(said), "{words:?}: {said} is not in {}", ended.stderr);
+    for (args, expected) in cases {
+        let ended = run(directory.path(), args);
+        assert_eq!(ended.code, 2, "{args:?}: {ended:?}");
+        assert!(ended.stderr.contains(expected), "{args:?}: {expected} is not in {}", ended.stderr);
     }
     assert_eq!(std::fs::read_to_string(&file).unwrap(), EXAMPLE, "an existing file is left alone");
 
     let chinese = |s: &str| s.chars().filter(|c| ('\u{4e00}'..='\u{9fff}').contains(c)).count();
-    let right = run(directory.path(), &["check", "--lang", "zh-CN"]).expect(0);
-    assert!(chinese(&right.stdout) > 3, "{}", right.stdout);
+    let valid = run(directory.path(), &["check", "--lang", "zh-CN"]).expect(0);
+    assert!(chinese(&valid.stdout) > 3, "{}", valid.stdout);
     std::fs::write(&file, EXAMPLE.replace("failureDomain", "failureDomian")).unwrap();
-    let wrong = run(directory.path(), &["check", "--lang", "zh-CN"]).expect(2);
-    assert!(chinese(&wrong.stderr) > 20, "{}", wrong.stderr);
+    let invalid = run(directory.path(), &["check", "--lang", "zh-CN"]).expect(2);
+    assert!(chinese(&invalid.stderr) > 20, "{}", invalid.stderr);
     let missing = run(directory.path(), &["plan", "missing.yaml", "--lang", "zh-CN"]).expect(2);
     assert!(chinese(&missing.stderr) > 3, "{}", missing.stderr);
     let english = run(directory.path(), &["plan", "missing.yaml"]).expect(2);
@@ -151,7 +151,7 @@ fn invalid_arguments_are_refused_and_errors_are_translated() {
 }
 
 #[test]
-fn a_virtual_ip_that_nothing_serves_is_refused_before_anything_is_touched() {
+fn a_vip_without_a_server_is_refused_before_any_change() {
     let directory = tempfile::tempdir().unwrap();
     let file = include_str!("../../../../examples/rainbond-5.1-split.yaml");
     let file = file.replace("      portsBy: platform\n", "      portsBy: quorate\n");
@@ -163,7 +163,7 @@ fn a_virtual_ip_that_nothing_serves_is_refused_before_anything_is_touched() {
         "{}",
         ended.stderr
     );
-    assert!(!directory.path().join("state").exists(), "nothing was begun");
+    assert!(!directory.path().join("state").exists(), "a refused run must create no state");
     let chinese = run(directory.path(), &["--lang", "zh-CN", "apply", "--yes"]).expect(1);
     assert!(chinese.stderr.contains("无法部署"), "{}", chinese.stderr);
 }

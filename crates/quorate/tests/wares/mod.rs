@@ -36,20 +36,22 @@ pub fn image(directory: &Path, content: &[u8]) {
     };
     let text = |kind, value: Value| blob(kind, value.to_string().as_bytes());
     fs::write(directory.join("content"), content).unwrap();
-    let (plain, architecture) =
+    let (diff_id, architecture) =
         (hash::digest_bytes(&packed(directory, "content", "-c")), wire::Architecture::NATIVE.debian());
     let layer = blob("layer.v1.tar+gzip", &packed(directory, "content", "-cz"));
     fs::remove_file(directory.join("content")).unwrap();
     let config =
-        json!({ "os": "linux", "architecture": architecture, "rootfs": { "type": "layers", "diff_ids": [plain] } });
-    let of_platform = |architecture: &str, config: Value| {
+        json!({ "os": "linux", "architecture": architecture, "rootfs": { "type": "layers", "diff_ids": [diff_id] } });
+    let platform_manifest = |architecture: &str, config: Value| {
         let manifest = json!({ "schemaVersion": 2, "config": text("config.v1+json", config), "layers": [layer] });
         let mut manifest = text("manifest.v1+json", manifest);
         manifest["platform"] = json!({ "os": "linux", "architecture": architecture });
         manifest
     };
-    let both =
-        [of_platform("s390x", json!({ "os": "linux", "architecture": "s390x" })), of_platform(architecture, config)];
+    let both = [
+        platform_manifest("s390x", json!({ "os": "linux", "architecture": "s390x" })),
+        platform_manifest(architecture, config),
+    ];
     let index =
         json!({ "schemaVersion": 2, "mediaType": "application/vnd.oci.image.index.v1+json", "manifests": both });
     let mut top = text("index.v1+json", index);

@@ -12,12 +12,12 @@ use crate::svg::{at, fit, path, text, wrap};
 /// The number of colours and patterns for connectors.
 const WIRE_STYLES: usize = 4;
 
-/// Pixels.
+// Dimensions in pixels.
 const CARD_WIDTH: f64 = 180.0;
 const PAD: f64 = 10.0;
 const LINE_HEIGHT: f64 = 15.0;
 const WIRE: f64 = 9.0;
-/// The spacing of connectors at a card.
+/// The vertical distance between connectors where they enter a card.
 const STUB: f64 = 15.0;
 const MAX_WIDTH: f64 = 1200.0;
 
@@ -29,18 +29,17 @@ pub struct Card {
     pub links: BTreeMap<usize, String>,
 }
 
-/// Cards in a frame, if it has a label.
+/// A group of cards. It is drawn with a frame if it has a label.
 pub struct Group {
     pub label: Option<String>,
     pub cards: Vec<Card>,
 }
 
 /// Wraps a text to the width of a card.
-pub fn card_lines(text: &str, most: usize) -> Vec<String> {
-    wrap(text, CARD_WIDTH - 2.0 * PAD, 11.0, most)
+pub fn card_lines(text: &str, max_lines: usize) -> Vec<String> {
+    wrap(text, CARD_WIDTH - 2.0 * PAD, 11.0, max_lines)
 }
 
-/// Draws a cluster.
 pub struct Layout<'a> {
     cluster: &'a Cluster,
     /// Hosts that are assumed to be lost already.
@@ -65,8 +64,13 @@ fn card_height(card: &Card) -> f64 {
 }
 
 impl<'a> Layout<'a> {
-    pub fn new(cluster: &'a Cluster, lost: &'a [HostName], outside: &'a BTreeSet<String>, texts: &'a Texts) -> Self {
-        Self { cluster, lost, outside, texts, out: String::new(), boxes: String::new() }
+    pub fn new(
+        cluster: &'a Cluster,
+        lost: &'a [HostName],
+        dependencies: &'a BTreeSet<String>,
+        texts: &'a Texts,
+    ) -> Self {
+        Self { cluster, lost, outside: dependencies, texts, out: String::new(), boxes: String::new() }
     }
 
     fn add(&mut self, markup: Markup) {
@@ -106,15 +110,15 @@ impl<'a> Layout<'a> {
         let mut rows: Vec<Vec<&Group>> = vec![vec![]];
         let mut x = self.gutter();
         for group in groups {
-            let wide = self.group_width(group);
-            if x > self.gutter() && x + wide > MAX_WIDTH {
+            let total_width = self.group_width(group);
+            if x > self.gutter() && x + total_width > MAX_WIDTH {
                 rows.push(vec![]);
                 x = self.gutter();
             }
             if let Some(row) = rows.last_mut() {
                 row.push(group);
             }
-            x += wide + PAD;
+            x += total_width + PAD;
         }
         rows
     }
@@ -139,17 +143,17 @@ impl<'a> Layout<'a> {
                 }
                 bottom = bottom.max(y);
             }
-            let wide = self.group_width(group);
+            let total_width = self.group_width(group);
             if let Some(label) = &group.label {
                 self.add(html! {
-                    rect x=(at(x)) y=(at(frame_top)) width=(at(wide)) height=(at(bottom - frame_top)) rx="6"
+                    rect x=(at(x)) y=(at(frame_top)) width=(at(total_width)) height=(at(bottom - frame_top)) rx="6"
                         class="group" {}
                 });
-                let label = fit(label, wide - 2.0 * PAD - gutter, 13.0);
+                let label = fit(label, total_width - 2.0 * PAD - gutter, 13.0);
                 self.boxes.push_str(&text(x + gutter, frame_top + 20.0, "title halo", &label).into_string());
             }
             row_bottom = row_bottom.max(bottom);
-            x += wide + PAD;
+            x += total_width + PAD;
         }
         (placed, (x, row_bottom))
     }
@@ -159,7 +163,7 @@ impl<'a> Layout<'a> {
         let mut bottom = 6.0;
         for (e, endpoint) in self.cluster.endpoints.iter().enumerate() {
             let (x, y) = endpoint_position(e, left);
-            let (class, what) = match &endpoint.kind {
+            let (class, address_label) = match &endpoint.kind {
                 EndpointKind::Vip(vip) => ("top", format!("VIP {}", vip.address)),
                 EndpointKind::External { address } => ("top dashed", address.clone()),
                 EndpointKind::Dns { name } => ("top dashed", format!("DNS {name}")),
@@ -175,7 +179,7 @@ impl<'a> Layout<'a> {
                     rect x=(at(x)) y=(at(y)) width=(at(CARD_WIDTH)) height="56" rx="8" class=(class) {}
                     (text(x + PAD, y + 21.0, "title", &name))
                     @if !candidates(endpoint).is_empty() { (path(&wire, &format!("wire wire{}", e % WIRE_STYLES))) }
-                    (text(x + PAD, y + 37.0, "small", &fit(&format!("{what}{through}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
+                    (text(x + PAD, y + 37.0, "small", &fit(&format!("{address_label}{through}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
                     (text(x + PAD, y + 50.0, "dim", &fit(&format!(":{ports}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
                 } }
                 .into_string(),
@@ -196,9 +200,9 @@ impl<'a> Layout<'a> {
                 rect x=(at(x)) y=(at(y)) width=(at(CARD_WIDTH)) height=(at(card_height(card))) rx="4"
                     class=(if lost { "box dashed happened" } else { "box" }) {}
                 (text(x + PAD + 3.0, y + 20.0, "title", &title))
-                @for (place, line) in card.lines.iter().enumerate() {
+                @for (index, line) in card.lines.iter().enumerate() {
                     @let class = if line.starts_with('▸') { "small" } else { "dim" };
-                    (text(x + PAD + 3.0, y + 36.0 + place as f64 * LINE_HEIGHT, class, line))
+                    (text(x + PAD + 3.0, y + 36.0 + index as f64 * LINE_HEIGHT, class, line))
                 }
             } }
             .into_string(),
@@ -213,7 +217,7 @@ impl<'a> Layout<'a> {
             let (offset, class) = (e as f64 * WIRE, format!("wire wire{}", e % WIRE_STYLES));
             let trunk = 6.0 + offset;
             let mut last_row = None;
-            for (place, (top, cards)) in rows.iter().enumerate() {
+            for (index, (top, cards)) in rows.iter().enumerate() {
                 let linked: Vec<&Placed<'_>> = cards.iter().filter(|c| c.card.links.contains_key(&e)).collect();
                 if linked.is_empty() {
                     continue;
@@ -221,13 +225,13 @@ impl<'a> Layout<'a> {
                 let bus = top + 10.0 + offset;
                 let lane = |c: &Placed<'_>| c.x - gutter + 6.0 + offset;
                 let mut ends: Vec<f64> = linked.iter().map(|c| lane(c)).collect();
-                if place == 0 {
+                if index == 0 {
                     let (x, y) = endpoint_position(e, gutter);
                     let drop = x + 24.0 + offset;
                     self.add(path(&format!("M{} {}V{}", at(drop), at(y + 56.0), at(bus)), &class));
                     ends.push(drop);
                 }
-                if place > 0 {
+                if index > 0 {
                     last_row = Some(bus);
                     ends.push(trunk);
                 }
@@ -252,15 +256,15 @@ impl<'a> Layout<'a> {
 
     fn stub(&mut self, placed: &Placed<'_>, e: usize, lane: f64, bus: f64, class: &str) {
         let y = placed.y + 14.0 + e as f64 * STUB;
-        let word = placed.card.links.get(&e).cloned().unwrap_or_default();
-        let wide = 6.5 + 6.5 * word.len().max(1) as f64;
+        let label = placed.card.links.get(&e).cloned().unwrap_or_default();
+        let badge_width = 6.5 + 6.5 * label.len().max(1) as f64;
         self.add(path(&format!("M{} {}V{}H{}", at(lane), at(bus), at(y), at(placed.x)), class));
         self.boxes.push_str(
             &html! { g {
-                title { (self.cluster.endpoints[e].name) " " (word) }
-                rect x=(at(placed.x - wide / 2.0)) y=(at(y - 6.5)) width=(at(wide)) height="13" rx="6.5"
+                title { (self.cluster.endpoints[e].name) " " (label) }
+                rect x=(at(placed.x - badge_width / 2.0)) y=(at(y - 6.5)) width=(at(badge_width)) height="13" rx="6.5"
                     class=(format!("dot{}", e % WIRE_STYLES)) {}
-                (text(placed.x, y + 3.2, "count middle", &word))
+                (text(placed.x, y + 3.2, "count middle", &label))
             } }
             .into_string(),
         );
@@ -268,41 +272,41 @@ impl<'a> Layout<'a> {
 
     /// Draws the external dependencies, and returns their bottom edge.
     fn outside(&mut self, left: f64, top: f64) -> f64 {
-        let outside = self.outside;
-        if outside.is_empty() {
+        let dependencies = self.outside;
+        if dependencies.is_empty() {
             return top;
         }
         self.boxes
             .push_str(&text(left, top + 12.0, "title", &self.texts.plain("page-architecture-outside")).into_string());
         let mut y = top + 22.0;
-        for (place, what) in outside.iter().enumerate() {
-            let (column, line) = ((place % 4) as f64, (place / 4) as f64);
+        for (index, dependency) in dependencies.iter().enumerate() {
+            let (column, line) = ((index % 4) as f64, (index / 4) as f64);
             let (x, top) = (left + column * (CARD_WIDTH * 1.5 + 12.0), y + line * 36.0);
             self.boxes.push_str(
                 &html! { g {
-                    title { (what) }
+                    title { (dependency) }
                     rect x=(at(x)) y=(at(top)) width=(at(CARD_WIDTH * 1.5)) height="28" rx="4" class="box dashed" {}
-                    (text(x + PAD, top + 18.0, "small", &fit(what, CARD_WIDTH * 1.5 - 2.0 * PAD, 11.0)))
+                    (text(x + PAD, top + 18.0, "small", &fit(dependency, CARD_WIDTH * 1.5 - 2.0 * PAD, 11.0)))
                 } }
                 .into_string(),
             );
         }
-        y += outside.len().div_ceil(4) as f64 * 36.0;
+        y += dependencies.len().div_ceil(4) as f64 * 36.0;
         y + 4.0
     }
 }
 
-/// Upper left corner.
+/// The top left corner of an endpoint's box.
 fn endpoint_position(e: usize, left: f64) -> (f64, f64) {
     (left + (e % 5) as f64 * (CARD_WIDTH + 12.0), 6.0 + (e / 5) as f64 * 66.0)
 }
 
 /// Splits a group with many cards into columns.
 fn columns_of(group: &Group) -> Vec<Vec<&Card>> {
-    let high = match (&group.label, group.cards.len()) {
+    let cards_per_column = match (&group.label, group.cards.len()) {
         (None, n) => n.div_ceil(5).max(1),
         (Some(_), 0..=4) => 4,
         (Some(_), n) => n.div_ceil(5).max(4),
     };
-    group.cards.chunks(high).map(|c| c.iter().collect()).collect()
+    group.cards.chunks(cards_per_column).map(|c| c.iter().collect()).collect()
 }

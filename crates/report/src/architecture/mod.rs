@@ -19,6 +19,7 @@ use super::svg;
 const MAX_HOSTS: usize = 30;
 /// The maximum number of failure domains that are drawn.
 const MAX_GROUPS: usize = 40;
+
 /// The diagram, followed by a table of the hosts for screen readers. The `lost` hosts are marked.
 pub fn architecture(cluster: &Cluster, lost: &[HostName], texts: &Texts) -> Markup {
     let running = components_on(cluster, texts);
@@ -50,13 +51,12 @@ fn components_on(cluster: &Cluster, texts: &Texts) -> BTreeMap<HostName, Vec<Str
     found
 }
 
-/// The external dependencies of all capabilities.
 fn outside(cluster: &Cluster) -> BTreeSet<String> {
     fn collect(rule: &Rule, found: &mut BTreeSet<String>) {
-        if let Rule::Outside(what) = rule {
-            found.insert(what.clone());
+        if let Rule::Outside(dependency) = rule {
+            found.insert(dependency.clone());
         }
-        for inner in rule.needs(components::Losses::AtOnce).map(|(_, of)| of).unwrap_or_default() {
+        for inner in rule.needs(components::Losses::AtOnce).map(|(_, inputs)| inputs).unwrap_or_default() {
             collect(inner, found);
         }
     }
@@ -75,20 +75,20 @@ fn domain_kind(cluster: &Cluster) -> Option<&str> {
         entry.1.insert(name);
     }
     let rank = |(hosts, names): &(usize, BTreeSet<&str>)| (names.len() > 1, *hosts, usize::MAX - names.len());
-    kinds.into_iter().max_by_key(|(_, of)| rank(of)).map(|(kind, _)| kind)
+    kinds.into_iter().max_by_key(|(_, stats)| rank(stats)).map(|(kind, _)| kind)
 }
 
 /// The hosts by the name of their domain, in file order; `None`: those without one.
 fn by_domain<'c>(cluster: &'c Cluster, kind: Option<&str>) -> Vec<(Option<&'c str>, Vec<&'c Host>)> {
     let mut found: Vec<(Option<&str>, Vec<&Host>)> = Vec::new();
-    let mut places: BTreeMap<Option<&str>, usize> = BTreeMap::new();
+    let mut indexes: BTreeMap<Option<&str>, usize> = BTreeMap::new();
     for host in &cluster.hosts {
         let name = kind.and_then(|k| host.failure_domain.get(k)).map(String::as_str);
-        let place = *places.entry(name).or_insert(found.len());
-        if place == found.len() {
+        let index = *indexes.entry(name).or_insert(found.len());
+        if index == found.len() {
             found.push((name, Vec::new()));
         }
-        found[place].1.push(host);
+        found[index].1.push(host);
     }
     found
 }
@@ -120,12 +120,12 @@ fn groups(
         }
         let others = host.failure_domain.iter().filter(|(k, _)| Some(k.as_str()) != kind);
         lines.extend(others.map(|(k, n)| format!("{k} {n}")));
-        let place = |e: &Endpoint| candidates(e).iter().position(|c| *c == host.name);
+        let rank = |e: &Endpoint| candidates(e).iter().position(|c| *c == host.name);
         let links = cluster
             .endpoints
             .iter()
             .enumerate()
-            .filter_map(|(e, of)| Some((e, (place(of)? + 1).to_string())))
+            .filter_map(|(e, endpoint)| Some((e, (rank(endpoint)? + 1).to_string())))
             .collect();
         Card { title: host.name.to_string(), lines, links }
     };
@@ -146,12 +146,12 @@ fn summaries(
     running: &BTreeMap<HostName, Vec<String>>,
     texts: &Texts,
 ) -> Vec<Group> {
-    let count = |words: &mut dyn Iterator<Item = &str>| -> String {
+    let count = |items: &mut dyn Iterator<Item = &str>| -> String {
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-        words.for_each(|w| *counts.entry(w).or_default() += 1);
+        items.for_each(|w| *counts.entry(w).or_default() += 1);
         counts.into_iter().map(|(w, n)| format!("{w} {n}")).collect::<Vec<_>>().join(", ")
     };
-    let answering: Vec<BTreeSet<&HostName>> =
+    let candidate_sets: Vec<BTreeSet<&HostName>> =
         cluster.endpoints.iter().map(|e| candidates(e).iter().collect()).collect();
     let card = |name: Option<&str>, hosts: &[&Host]| {
         let domain = match (kind, name) {
@@ -159,20 +159,21 @@ fn summaries(
             (Some(kind), None) => texts.get("page-architecture-without", &[("kind", kind.to_owned())]),
             (None, _) => cluster.name.clone(),
         };
-        let ends = match hosts {
+        let name_range = match hosts {
             [] => String::new(),
             [only] => only.name.to_string(),
             [first, .., last] => format!("{} … {}", first.name, last.name),
         };
         let mut lines = vec![texts.get("page-architecture-count", &[("hosts", hosts.len().to_string())])];
-        lines.extend(card_lines(&ends, 2));
+        lines.extend(card_lines(&name_range, 2));
         lines.extend(card_lines(&count(&mut hosts.iter().flat_map(|h| h.roles.iter().map(|r| r.word()))), 5));
-        let inside = count(&mut hosts.iter().filter_map(|h| running.get(&h.name)).flatten().map(String::as_str));
-        if !inside.is_empty() {
-            lines.extend(card_lines(&format!("▸ {inside}"), 5));
+        let component_counts =
+            count(&mut hosts.iter().filter_map(|h| running.get(&h.name)).flatten().map(String::as_str));
+        if !component_counts.is_empty() {
+            lines.extend(card_lines(&format!("▸ {component_counts}"), 5));
         }
-        let of = |names: &BTreeSet<&HostName>| hosts.iter().filter(|h| names.contains(&h.name)).count();
-        let links = answering.iter().map(of).enumerate();
+        let count_in = |names: &BTreeSet<&HostName>| hosts.iter().filter(|h| names.contains(&h.name)).count();
+        let links = candidate_sets.iter().map(count_in).enumerate();
         Card { title: domain, lines, links: links.filter(|(_, n)| *n > 0).map(|(e, n)| (e, n.to_string())).collect() }
     };
     let domains = by_domain(cluster, kind);
@@ -195,12 +196,12 @@ fn hosts_table(cluster: &Cluster, running: &BTreeMap<HostName, Vec<String>>, tex
         .iter()
         .map(|host| {
             let domains: Vec<_> = host.failure_domain.iter().map(|(k, n)| format!("{k} {n}")).collect();
-            let answers: Vec<_> = cluster
+            let endpoint_ranks: Vec<_> = cluster
                 .endpoints
                 .iter()
                 .filter_map(|e| {
-                    let place = candidates(e).iter().position(|c| *c == host.name)? + 1;
-                    Some(format!("{} ({place})", e.name))
+                    let rank = candidates(e).iter().position(|c| *c == host.name)? + 1;
+                    Some(format!("{} ({rank})", e.name))
                 })
                 .collect();
             html! {
@@ -209,7 +210,7 @@ fn hosts_table(cluster: &Cluster, running: &BTreeMap<HostName, Vec<String>>, tex
                 td { (domains.join(", ")) }
                 td { (roles(host)) }
                 td { (running.get(&host.name).map(|c| c.join(&texts.plain("page-list-separator"))).unwrap_or_default()) }
-                td { (answers.join(", ")) }
+                td { (endpoint_ranks.join(", ")) }
             }
         })
         .collect();

@@ -11,12 +11,11 @@ use messages::Texts;
 
 use super::{Tone, badge, columns, document, numbers, section, table, words};
 
-/// The page of a drill.
 pub fn page(report: &Report, texts: &Texts) -> String {
     let title = texts.get("page-drill-title", &[("cluster", report.cluster.clone())]);
     let trials = html! {
         (timeline::legend(texts))
-        @for (place, of) in report.trials.iter().enumerate() { (trial::trial(place, of, texts)) }
+        @for (index, trial_report) in report.trials.iter().enumerate() { (trial::trial(index, trial_report, texts)) }
     };
     let sections: [(&str, &str, Markup); 5] = [
         ("results", "page-heading-results", trial::results(report, texts)),
@@ -49,7 +48,7 @@ struct Counts {
 
 impl Counts {
     fn of(report: &Report) -> Self {
-        let count = |which: fn(&Outcome) -> bool| report.trials.iter().filter(|t| which(&t.outcome)).count();
+        let count = |predicate: fn(&Outcome) -> bool| report.trials.iter().filter(|t| predicate(&t.outcome)).count();
         Self {
             passed: count(|o| *o == Outcome::Passed),
             failed: count(|o| *o == Outcome::Failed),
@@ -95,7 +94,7 @@ fn verdict(report: &Report, texts: &Texts) -> Markup {
 /// The numbers of lost and of all acknowledged writes; `None` if nothing was observed.
 fn lost_writes(report: &Report) -> Option<(u64, u64)> {
     let seen: Vec<_> = report.trials.iter().filter_map(|t| t.observation.as_ref()).collect();
-    let sum = |of: fn(&drill::DataObservation) -> u64| seen.iter().map(|o| of(&o.data)).sum();
+    let sum = |field: fn(&drill::DataObservation) -> u64| seen.iter().map(|o| field(&o.data)).sum();
     (!seen.is_empty()).then(|| (sum(|d| d.lost.len() as u64), sum(|d| d.acknowledged)))
 }
 
@@ -153,7 +152,7 @@ fn settings(report: &Report, texts: &Texts) -> Markup {
     let rows: Vec<Markup> = report
         .versions
         .iter()
-        .map(|(host, what)| html! { th scope="row" { (host) } td { (what.join(", ")) } })
+        .map(|(host, versions)| html! { th scope="row" { (host) } td { (versions.join(", ")) } })
         .collect();
     html! {
         dl class="facts" { @for (name, value) in facts { dt { (texts.plain(name)) } dd { (value) } } }

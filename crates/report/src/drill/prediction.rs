@@ -4,9 +4,9 @@ use components::Capability;
 use drill::{CapabilityObservation, Observed, TrialReport};
 use messages::Texts;
 
-/// The text for a result of [`TrialReport::promised`].
-pub fn describe_prediction(promise: Option<Option<bool>>, texts: &Texts) -> String {
-    texts.plain(match promise {
+/// The text for a result of [`TrialReport::expected_to_serve`].
+pub fn describe_prediction(predicted: Option<Option<bool>>, texts: &Texts) -> String {
+    texts.plain(match predicted {
         Some(Some(true)) => "page-serves",
         Some(Some(false)) => "page-is-lost",
         Some(None) => "page-may-be-lost",
@@ -14,8 +14,8 @@ pub fn describe_prediction(promise: Option<Option<bool>>, texts: &Texts) -> Stri
     })
 }
 
-pub fn describe_observation(how: Observed, texts: &Texts) -> String {
-    texts.plain(match how {
+pub fn describe_observation(observed: Observed, texts: &Texts) -> String {
+    texts.plain(match observed {
         Observed::Served => "page-observed-served",
         Observed::Lost => "page-observed-lost",
         Observed::Unsteady => "page-observed-unsteady",
@@ -28,7 +28,7 @@ pub fn predicted_and_observed(
     trial: &TrialReport,
     capability: Capability,
 ) -> (Option<Option<bool>>, Option<&CapabilityObservation>) {
-    let promise = trial.expected_to_serve(capability);
+    let predicted = trial.expected_to_serve(capability);
     let seen = trial.observation.as_ref().and_then(|o| o.capabilities.iter().find(|c| c.capability == capability));
-    (promise, seen)
+    (predicted, seen)
 }

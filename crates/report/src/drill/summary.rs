@@ -11,21 +11,21 @@ use crate::{Line, Tone, numbers, words};
 
 /// The capabilities that are not predicted to stay available.
 pub fn predicted_outages(prediction: &Prediction, texts: &Texts) -> String {
-    let those = |expected: &Expected| -> Vec<_> {
+    let with_expectation = |expected: &Expected| -> Vec<_> {
         prediction.capabilities.iter().filter(|p| p.expected == *expected).map(|p| p.capability).collect()
     };
     let mut sentences = Vec::new();
     for (expected, id) in [(Expected::Lost, "drill-loses"), (Expected::Open, "drill-open")] {
-        let capabilities = those(&expected);
+        let capabilities = with_expectation(&expected);
         if !capabilities.is_empty() {
             sentences.push(texts.get(id, &[("capabilities", words::capabilities(texts, capabilities))]));
         }
     }
-    for promise in &prediction.capabilities {
-        let Expected::LostIfHeld(held) = &promise.expected else { continue };
+    for predicted in &prediction.capabilities {
+        let Expected::LostIfHeld(held) = &predicted.expected else { continue };
         for AffectedAddress { address, by } in held {
             let arguments = [
-                ("capability", words::capability(texts, promise.capability)),
+                ("capability", words::capability(texts, predicted.capability)),
                 ("address", address.to_string()),
                 ("hosts", by.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")),
             ];
@@ -35,7 +35,6 @@ pub fn predicted_outages(prediction: &Prediction, texts: &Texts) -> String {
     if sentences.is_empty() { texts.plain("drill-all-serve") } else { sentences.join(&texts.plain("page-semicolon")) }
 }
 
-/// How a trial ended.
 pub fn outcome(outcome: &Outcome, texts: &Texts) -> Line {
     match outcome {
         Outcome::Passed => Line::new(Tone::Good, "drill-as-predicted", &[], texts),
@@ -44,10 +43,9 @@ pub fn outcome(outcome: &Outcome, texts: &Texts) -> Line {
     }
 }
 
-/// The progress of a trial.
-pub fn progress_line(moment: &ProgressEvent, texts: &Texts) -> Line {
+pub fn progress_line(event: &ProgressEvent, texts: &Texts) -> Line {
     let plain = |id| Line::new(Tone::Plain, id, &[], texts);
-    match moment {
+    match event {
         ProgressEvent::Begins { number, of, name } => {
             let arguments = [("number", number.to_string()), ("of", of.to_string()), ("name", name.clone())];
             Line::new(Tone::Plain, "drill-begins", &arguments, texts)
@@ -61,7 +59,7 @@ pub fn progress_line(moment: &ProgressEvent, texts: &Texts) -> Line {
     }
 }
 
-/// What was unexpected or notable in each trial, followed by the downtimes and the writes of all.
+/// The deviations and warnings of each trial, followed by the downtimes and write counts of the whole drill.
 pub fn findings(report: &Report, texts: &Texts) -> Vec<Line> {
     let mut lines = Vec::new();
     for trial in &report.trials {
@@ -74,9 +72,11 @@ pub fn findings(report: &Report, texts: &Texts) -> Vec<Line> {
         if let Outcome::NotRun(_) = &trial.outcome {
             lines.push(outcome(&trial.outcome, texts).about(name));
         }
-        let late = trial.observation.as_ref().map_or(0, |o| o.data.back_in_time.len());
-        if late > 0 && trial.prediction.reads == Reads::MayBeLate {
-            lines.push(Line::new(Tone::Warning, "drill-late-reads", &[("count", late.to_string())], texts).about(name));
+        let stale_reads = trial.observation.as_ref().map_or(0, |o| o.data.back_in_time.len());
+        if stale_reads > 0 && trial.prediction.reads == Reads::MayBeLate {
+            lines.push(
+                Line::new(Tone::Warning, "drill-late-reads", &[("count", stale_reads.to_string())], texts).about(name),
+            );
         }
     }
     for gaps in report.gaps() {

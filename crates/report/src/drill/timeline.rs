@@ -9,7 +9,7 @@ use super::prediction::{describe_observation, describe_prediction, predicted_and
 use crate::svg::{self, at, fit, path, text, width};
 use crate::{numbers, words};
 
-/// Pixels.
+// Dimensions in pixels.
 const LEFT_MARGIN: f64 = 190.0;
 const PLOT_WIDTH: f64 = 860.0;
 const RIGHT_MARGIN: f64 = 20.0;
@@ -20,23 +20,22 @@ const MIN_SPAN_WIDTH: f64 = 2.5;
 /// The maximum number of spans of one kind in a lane. The longest ones are drawn.
 const MAX_SPANS: usize = 400;
 
-/// A trial's timeline.
-pub fn timeline(place: usize, trial: &TrialReport, texts: &Texts) -> Markup {
+pub fn timeline(index: usize, trial: &TrialReport, texts: &Texts) -> Markup {
     let timeline = &trial.timeline;
-    let high = HEADER_HEIGHT + timeline.capabilities.len() as f64 * LANE_HEIGHT + 26.0;
+    let total_height = HEADER_HEIGHT + timeline.capabilities.len() as f64 * LANE_HEIGHT + 26.0;
     let mut out = String::new();
     let mut description = Vec::new();
-    axis(timeline, high, &mut out);
+    axis(timeline, total_height, &mut out);
     for (lane, (capability, spans)) in timeline.capabilities.iter().enumerate() {
         let y = HEADER_HEIGHT + lane as f64 * LANE_HEIGHT;
         out.push_str(&draw_lane(trial, *capability, spans, y, texts).into_string());
         description.push(describe_lane(trial, *capability, spans, texts));
     }
-    marks(timeline, high, texts, &mut out);
+    marks(timeline, total_height, texts, &mut out);
     let title = texts.get("page-timeline-title", &[("trial", trial.prediction.trial.name.clone())]);
     svg::drawing(
-        &format!("timeline-{}", place + 1),
-        (LEFT_MARGIN + PLOT_WIDTH + RIGHT_MARGIN, high),
+        &format!("timeline-{}", index + 1),
+        (LEFT_MARGIN + PLOT_WIDTH + RIGHT_MARGIN, total_height),
         &title,
         &description.join(" "),
         &out,
@@ -48,7 +47,7 @@ fn x_position(timeline: &Timeline, ms: f64) -> f64 {
 }
 
 /// Draws the time axis, with at most 12 intervals.
-fn axis(timeline: &Timeline, high: f64, out: &mut String) {
+fn axis(timeline: &Timeline, total_height: f64, out: &mut String) {
     const STEPS: [f64; 14] = [0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 15.0, 30.0, 60.0, 120.0, 300.0, 600.0, 1800.0];
     let seconds = timeline.ended_ms / 1000.0;
     let step = STEPS.into_iter().find(|s| seconds / s <= 12.0).unwrap_or(seconds / 12.0);
@@ -60,8 +59,8 @@ fn axis(timeline: &Timeline, high: f64, out: &mut String) {
         let x = x_position(timeline, second * 1000.0);
         out.push_str(
             &html! {
-                (path(&format!("M{} {}V{}", at(x), at(HEADER_HEIGHT - 2.0), at(high - 22.0)), "axis"))
-                (text(x, high - 8.0, "dim middle", &format!("{} s", at(second))))
+                (path(&format!("M{} {}V{}", at(x), at(HEADER_HEIGHT - 2.0), at(total_height - 22.0)), "axis"))
+                (text(x, total_height - 8.0, "dim middle", &format!("{} s", at(second))))
             }
             .into_string(),
         );
@@ -70,13 +69,13 @@ fn axis(timeline: &Timeline, high: f64, out: &mut String) {
 
 fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64, texts: &Texts) -> Markup {
     let timeline = &trial.timeline;
-    let (promise, seen) = predicted_and_observed(trial, capability);
+    let (predicted, seen) = predicted_and_observed(trial, capability);
     let name = fit(&words::capability(texts, capability), LEFT_MARGIN - 14.0, 13.0);
     let description = match seen {
         Some(seen) => {
-            format!("{} → {}", describe_prediction(promise, texts), describe_observation(seen.observed, texts))
+            format!("{} → {}", describe_prediction(predicted, texts), describe_observation(seen.observed, texts))
         }
-        None => describe_prediction(promise, texts),
+        None => describe_prediction(predicted, texts),
     };
     let middle = y + LANE_HEIGHT / 2.0;
     html! {
@@ -88,24 +87,24 @@ fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64
             @for span in shown(spans, true) { (bar(timeline, &span, middle, 10.0)) }
             @for span in shown(spans, false) { (bar(timeline, &span, middle, 24.0)) }
             @if let Some(gap) = longest(spans) {
-                @let word = numbers::milliseconds(seen.and_then(|s| s.gap_ms).unwrap_or(gap.to_ms - gap.from_ms));
+                @let label = numbers::milliseconds(seen.and_then(|s| s.gap_ms).unwrap_or(gap.to_ms - gap.from_ms));
                 @let (from, to) = (x_position(timeline, gap.from_ms), x_position(timeline, gap.to_ms));
-                @let inside = to - from > width(&word, 12.0) + 12.0;
-                @let right = to + width(&word, 12.0) + 8.0 < LEFT_MARGIN + PLOT_WIDTH;
-                @if inside { (text((from + to) / 2.0, middle + 4.0, "inside middle", &word)) }
-                @else if right { (text(to + 5.0, middle - 8.0, "gap halo", &word)) }
-                @else { (text(from - 5.0, middle - 8.0, "gap halo end", &word)) }
+                @let inside = to - from > width(&label, 12.0) + 12.0;
+                @let right = to + width(&label, 12.0) + 8.0 < LEFT_MARGIN + PLOT_WIDTH;
+                @if inside { (text((from + to) / 2.0, middle + 4.0, "inside middle", &label)) }
+                @else if right { (text(to + 5.0, middle - 8.0, "gap halo", &label)) }
+                @else { (text(from - 5.0, middle - 8.0, "gap halo end", &label)) }
             }
         }
     }
 }
 
-fn bar(timeline: &Timeline, span: &Span, middle: f64, high: f64) -> Markup {
+fn bar(timeline: &Timeline, span: &Span, middle: f64, bar_height: f64) -> Markup {
     let x = x_position(timeline, span.from_ms);
-    let wide = (x_position(timeline, span.to_ms) - x).max(MIN_SPAN_WIDTH);
+    let bar_width = (x_position(timeline, span.to_ms) - x).max(MIN_SPAN_WIDTH);
     let class = if span.good { "span-good" } else { "span-bad" };
     html! {
-        rect x=(at(x)) y=(at(middle - high / 2.0)) width=(at(wide)) height=(at(high)) class=(class) {
+        rect x=(at(x)) y=(at(middle - bar_height / 2.0)) width=(at(bar_width)) height=(at(bar_height)) class=(class) {
             title { (numbers::milliseconds(span.from_ms)) " – " (numbers::milliseconds(span.to_ms)) }
         }
     }
@@ -113,12 +112,12 @@ fn bar(timeline: &Timeline, span: &Span, middle: f64, high: f64) -> Markup {
 
 /// The good or the bad spans, limited to the longest ones.
 fn shown(spans: &[Span], good: bool) -> Vec<Span> {
-    let mut of: Vec<Span> = spans.iter().filter(|s| s.good == good).copied().collect();
-    if of.len() > MAX_SPANS {
-        of.sort_by(|a, b| (b.to_ms - b.from_ms).total_cmp(&(a.to_ms - a.from_ms)));
-        of.truncate(MAX_SPANS);
+    let mut matching: Vec<Span> = spans.iter().filter(|s| s.good == good).copied().collect();
+    if matching.len() > MAX_SPANS {
+        matching.sort_by(|a, b| (b.to_ms - b.from_ms).total_cmp(&(a.to_ms - a.from_ms)));
+        matching.truncate(MAX_SPANS);
     }
-    of
+    matching
 }
 
 fn longest(spans: &[Span]) -> Option<&Span> {
@@ -126,10 +125,10 @@ fn longest(spans: &[Span]) -> Option<&Span> {
 }
 
 /// Draws the drill's actions above the lanes.
-fn marks(timeline: &Timeline, high: f64, texts: &Texts, out: &mut String) {
-    let mut free = f64::MIN;
-    for (ms, what) in &timeline.marks {
-        let word = match what.as_str() {
+fn marks(timeline: &Timeline, total_height: f64, texts: &Texts, out: &mut String) {
+    let mut next_free_x = f64::MIN;
+    for (ms, action) in &timeline.marks {
+        let label = match action.as_str() {
             "inject" => texts.plain("page-mark-inject"),
             "undo" => texts.plain("page-mark-undo"),
             "slow" => texts.plain("page-mark-slow"),
@@ -137,17 +136,18 @@ fn marks(timeline: &Timeline, high: f64, texts: &Texts, out: &mut String) {
             other => other.to_owned(),
         };
         let x = x_position(timeline, *ms);
-        let wide = width(&word, 12.0);
+        let label_width = width(&label, 12.0);
         // Shift labels that would overlap.
-        let start = x.max(free).min(LEFT_MARGIN + PLOT_WIDTH + RIGHT_MARGIN - wide - 2.0).max(LEFT_MARGIN);
-        free = start + wide + 10.0;
+        let start =
+            x.max(next_free_x).min(LEFT_MARGIN + PLOT_WIDTH + RIGHT_MARGIN - label_width - 2.0).max(LEFT_MARGIN);
+        next_free_x = start + label_width + 10.0;
         out.push_str(
             &html! {
                 g {
-                    title { (word) " " (numbers::milliseconds(*ms)) }
-                    (path(&format!("M{} 22V{}", at(x), at(high - 22.0)), "mark"))
+                    title { (label) " " (numbers::milliseconds(*ms)) }
+                    (path(&format!("M{} 22V{}", at(x), at(total_height - 22.0)), "mark"))
                     (path(&format!("M{} 20l4 7h-8z", at(x)), "mark-head"))
-                    (text(start, 14.0, "", &word))
+                    (text(start, 14.0, "", &label))
                 }
             }
             .into_string(),
@@ -156,34 +156,33 @@ fn marks(timeline: &Timeline, high: f64, texts: &Texts, out: &mut String) {
 }
 
 fn describe_lane(trial: &TrialReport, capability: Capability, spans: &[Span], texts: &Texts) -> String {
-    let (promise, seen) = predicted_and_observed(trial, capability);
+    let (predicted, seen) = predicted_and_observed(trial, capability);
     let arguments = [
         ("capability", words::capability(texts, capability)),
-        ("predicted", describe_prediction(promise, texts)),
+        ("predicted", describe_prediction(predicted, texts)),
         ("observed", seen.map_or("–".to_owned(), |s| describe_observation(s.observed, texts))),
         ("gap", longest(spans).map_or("0 ms".to_owned(), |s| numbers::milliseconds(s.to_ms - s.from_ms))),
     ];
     texts.get("page-timeline-words", &arguments)
 }
 
-/// What the bars mean.
 pub fn legend(texts: &Texts) -> Markup {
-    let bar = |high: u32, class: &str| {
-        html! { rect x="0" y=(13 - high / 2) width="26" height=(high) class=(class) {} }.into_string()
+    let bar = |bar_height: u32, class: &str| {
+        html! { rect x="0" y=(13 - bar_height / 2) width="26" height=(bar_height) class=(class) {} }.into_string()
     };
-    let signs = [
+    let symbols = [
         (bar(10, "span-good"), "page-legend-good"),
         (bar(24, "span-bad"), "page-legend-bad"),
         (bar(6, "lane"), "page-legend-none"),
     ];
     html! {
         p class="legend" {
-            @for (sign, word) in signs {
+            @for (symbol, label) in symbols {
                 span {
                     svg xmlns="http://www.w3.org/2000/svg" width="26" height="26" viewBox="0 0 26 26" aria-hidden="true" {
-                        (PreEscaped(sign))
+                        (PreEscaped(symbol))
                     }
-                    (texts.plain(word))
+                    (texts.plain(label))
                 }
             }
         }

@@ -24,21 +24,21 @@ pub fn results(report: &Report, texts: &Texts) -> Markup {
     capabilities.extend(seen.flat_map(|o| &o.capabilities).map(|c| c.capability));
     capabilities.sort_unstable();
     capabilities.dedup();
-    let mut heads = columns(&["page-trial", "page-outcome"], texts);
-    heads.extend(capabilities.iter().map(|c| Column { name: words::capability(texts, *c), numeric: false }));
-    heads.extend(columns(&["page-data", "page-holders", "page-whole#"], texts));
+    let mut headers = columns(&["page-trial", "page-outcome"], texts);
+    headers.extend(capabilities.iter().map(|c| Column { name: words::capability(texts, *c), numeric: false }));
+    headers.extend(columns(&["page-data", "page-holders", "page-whole#"], texts));
     let rows: Vec<Markup> =
-        report.trials.iter().enumerate().map(|(place, t)| row(place, t, &capabilities, texts)).collect();
+        report.trials.iter().enumerate().map(|(index, t)| row(index, t, &capabilities, texts)).collect();
     html! {
-        (table(&texts.plain("page-results-caption"), &heads, &rows))
+        (table(&texts.plain("page-results-caption"), &headers, &rows))
         p class="quiet" { (texts.plain("page-results-note")) }
     }
 }
 
-fn row(place: usize, trial: &TrialReport, capabilities: &[Capability], texts: &Texts) -> Markup {
+fn row(index: usize, trial: &TrialReport, capabilities: &[Capability], texts: &Texts) -> Markup {
     html! {
         th scope="row" {
-            a href=(format!("#trial-{}", place + 1)) { (trial.prediction.trial.name) }
+            a href=(format!("#trial-{}", index + 1)) { (trial.prediction.trial.name) }
             small class="quiet" { " " (texts.get("page-round", &[("round", trial.round.to_string())])) }
         }
         td { (outcome(trial, texts)) }
@@ -61,31 +61,31 @@ fn outcome(trial: &TrialReport, texts: &Texts) -> Markup {
     }
 }
 
-fn predicted(what: String, texts: &Texts) -> String {
-    texts.get("page-predicted", &[("what", what)])
+fn predicted(description: String, texts: &Texts) -> String {
+    texts.get("page-predicted", &[("what", description)])
 }
 
 /// Rates an observation against the prediction.
-fn tone(trial: &TrialReport, promise: Option<Option<bool>>, how: Observed) -> Tone {
-    match promise {
-        _ if how == Observed::NotAsked => Tone::Plain,
-        Some(serves) if drill::matches_prediction(serves, how) => Tone::Good,
+fn tone(trial: &TrialReport, predicted_to_serve: Option<Option<bool>>, observed: Observed) -> Tone {
+    match predicted_to_serve {
+        _ if observed == Observed::NotAsked => Tone::Plain,
+        Some(serves) if drill::matches_prediction(serves, observed) => Tone::Good,
         Some(None) if trial.prediction.trial.is_partial() => Tone::Warning,
         _ => Tone::Bad,
     }
 }
 
 fn capability_cell(trial: &TrialReport, capability: Capability, texts: &Texts) -> Markup {
-    let (promise, seen) = predicted_and_observed(trial, capability);
+    let (predicted_to_serve, seen) = predicted_and_observed(trial, capability);
     html! {
-        small { (predicted(describe_prediction(promise, texts), texts)) }
+        small { (predicted(describe_prediction(predicted_to_serve, texts), texts)) }
         @if let Some(seen) = seen {
-            (badge(tone(trial, promise, seen.observed), &describe_observation(seen.observed, texts)))
+            (badge(tone(trial, predicted_to_serve, seen.observed), &describe_observation(seen.observed, texts)))
             @if let Some(gap) = seen.gap_ms {
                 small { (texts.get("page-gap", &[("gap", numbers::milliseconds(gap))])) }
             } @else if seen.observed == Observed::Served { small { (texts.plain("page-no-gap")) } }
-            @if let Some(most) = seen.gap_at_most_ms.filter(|_| seen.gap_ms.is_some()) {
-                small { (texts.get("page-gap-most", &[("gap", numbers::milliseconds(most))])) }
+            @if let Some(max_gap) = seen.gap_at_most_ms.filter(|_| seen.gap_ms.is_some()) {
+                small { (texts.get("page-gap-most", &[("gap", numbers::milliseconds(max_gap))])) }
             }
         } @else { "–" }
     }
@@ -107,14 +107,14 @@ fn data_faults(seen: &Observation) -> [(&'static str, &Vec<String>); 5] {
 
 fn data_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Markup {
     let acknowledged = numbers::grouped(&seen.data.acknowledged.to_string());
-    let faults: Vec<_> = data_faults(seen).into_iter().filter(|(_, values)| !values.is_empty()).collect();
+    let anomalies: Vec<_> = data_faults(seen).into_iter().filter(|(_, values)| !values.is_empty()).collect();
     html! {
-        @for (text, values) in &faults {
+        @for (text, values) in &anomalies {
             @let expected = *text == BACK_IN_TIME && trial.prediction.reads == Reads::MayBeLate;
             @let tone = if expected { Tone::Plain } else { Tone::Bad };
             div { (badge(tone, &texts.get(text, &[("count", values.len().to_string())]))) }
         }
-        @if faults.is_empty() { (badge(Tone::Good, &texts.plain("page-data-whole"))) }
+        @if anomalies.is_empty() { (badge(Tone::Good, &texts.plain("page-data-whole"))) }
         small { (texts.get("page-data-acknowledged", &[("count", acknowledged)])) }
         @if trial.prediction.reads == Reads::MayBeLate {
             small { (predicted(texts.plain("page-data-promise-late"), texts)) }
@@ -124,7 +124,7 @@ fn data_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Markup {
 
 fn holders_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Markup {
     let holders = &seen.holders;
-    let wrong = trial.differences.iter().any(|d| matches!(d, Difference::TwoHolders { .. }));
+    let is_unexpected = trial.differences.iter().any(|d| matches!(d, Difference::TwoHolders { .. }));
     let ms = |ms: u64| numbers::milliseconds(ms as f64);
     html! {
         @if holders.samples == 0 {
@@ -132,7 +132,7 @@ fn holders_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Marku
         } @else if holders.two_ms == 0 && holders.two_apart_ms == 0 {
             (badge(Tone::Good, &texts.plain("page-holders-one")))
         } @else {
-            @let tone = if wrong { Tone::Bad } else { Tone::Good };
+            @let tone = if is_unexpected { Tone::Bad } else { Tone::Good };
             @for (time, text) in [(holders.two_ms, "page-holders-two"), (holders.two_apart_ms, "page-holders-apart")] {
                 @if time > 0 { div { (badge(tone, &texts.get(text, &[("time", ms(time))]))) } }
             }
@@ -154,11 +154,11 @@ fn recovery_time(seen: &Observation, texts: &Texts) -> Markup {
 }
 
 /// A trial with its timeline and everything that was not as predicted.
-pub fn trial(place: usize, trial: &TrialReport, texts: &Texts) -> Markup {
+pub fn trial(index: usize, trial: &TrialReport, texts: &Texts) -> Markup {
     let prediction = &trial.prediction;
     let losses = words::losses(texts, &prediction.trial.losses);
     html! {
-        article id=(format!("trial-{}", place + 1)) {
+        article id=(format!("trial-{}", index + 1)) {
             h3 {
                 (prediction.trial.name) " · " (texts.get("page-round", &[("round", trial.round.to_string())])) " "
                 (outcome(trial, texts))
@@ -175,7 +175,7 @@ pub fn trial(place: usize, trial: &TrialReport, texts: &Texts) -> Markup {
                     }
                 }
             }
-            @if trial.timeline.ended_ms > 0.0 { (timeline::timeline(place, trial, texts)) }
+            @if trial.timeline.ended_ms > 0.0 { (timeline::timeline(index, trial, texts)) }
             @if let Some(seen) = &trial.observation { (evidence(seen, texts)) }
         }
     }
@@ -189,8 +189,8 @@ fn evidence(seen: &Observation, texts: &Texts) -> Markup {
     ];
     html! {
         @for (text, values) in data_faults(seen).into_iter().filter(|(_, values)| !values.is_empty()) {
-            @let what = texts.get(text, &[("count", values.len().to_string())]);
-            p { (what) " (" (words::list(texts, values, MAX_VALUES)) ")" }
+            @let description = texts.get(text, &[("count", values.len().to_string())]);
+            p { (description) " (" (words::list(texts, values, MAX_VALUES)) ")" }
         }
         @if seen.data.unknown_written + seen.data.unknown_not_written > 0 {
             p class="quiet" { (texts.get("page-data-unknown", &unknown)) }
@@ -228,9 +228,9 @@ pub fn describe_difference(difference: &Difference, texts: &Texts) -> String {
             texts.get("page-differs-unread", &[("what", words::list(texts, what, MAX_VALUES))])
         }
         Difference::NotWhole { what } => {
-            let describe = |(place, note): &(String, Note)| match place.as_str() {
+            let describe = |(subject, note): &(String, Note)| match subject.as_str() {
                 "" => texts.note(note),
-                place => format!("{place}: {}", texts.note(note)),
+                subject => format!("{subject}: {}", texts.note(note)),
             };
             let what: Vec<_> = what.iter().map(describe).collect();
             texts.get("page-differs-not-whole", &[("what", words::list(texts, &what, MAX_VALUES))])

@@ -26,13 +26,13 @@ pub(super) fn section(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Te
             .query(queries.or_missing(&format!("max by (host) ({expression})"), &hosts), "{{host}}")
     };
     let state = |value, tone, name: &str| (value, tone, texts.plain(&format!("dashboard-member-{name}")));
-    let takes_writes = format!("quorate_verdict{{name=\"{}\"}} == 1", model::DATABASE);
+    let is_writer = format!("quorate_verdict{{name=\"{}\"}} == 1", model::DATABASE);
     let (mut tiles, mut graphs) = (Vec::new(), Vec::new());
     match cluster.database.as_ref().map(|database| &database.mode) {
         None | Some(DatabaseMode::External { .. }) => return,
-        Some(DatabaseMode::Single) => tiles.push(holder("dashboard-writer", &takes_writes, texts)),
+        Some(DatabaseMode::Single) => tiles.push(holder("dashboard-writer", &is_writer, texts)),
         Some(DatabaseMode::Galera(_)) => {
-            tiles.push(holder("dashboard-writer", &takes_writes, texts));
+            tiles.push(holder("dashboard-writer", &is_writer, texts));
             let states = [
                 state(0, Tone::Bad, "not-primary"),
                 state(1, Tone::Warning, "joining"),

@@ -33,16 +33,16 @@ pub(super) fn tolerance(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &
 
 fn tolerance_states(full: Option<usize>, texts: &Texts) -> Value {
     let mut states = vec![(DOWN, Tone::Bad, texts.plain("state-lost"))];
-    for now in 0..=full.unwrap_or(LIMIT) {
+    for remaining in 0..=full.unwrap_or(LIMIT) {
         let (tone, text) = match full {
             None => (Tone::Plain, texts.plain("margin-external")),
             Some(0) => (Tone::Plain, texts.plain("dashboard-no-redundancy")),
-            Some(full) if now == full => (Tone::Good, now.to_string()),
+            Some(full) if remaining == full => (Tone::Good, remaining.to_string()),
             Some(full) => {
-                (Tone::Warning, texts.get("margin-of", &[("now", now.to_string()), ("full", full.to_string())]))
+                (Tone::Warning, texts.get("margin-of", &[("now", remaining.to_string()), ("full", full.to_string())]))
             }
         };
-        states.push((now as i64, tone, text));
+        states.push((remaining as i64, tone, text));
     }
     mappings(&states, texts)
 }
@@ -50,12 +50,12 @@ fn tolerance_states(full: Option<usize>, texts: &Texts) -> Value {
 pub(super) fn hosts(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Texts) {
     let up = queries.up();
     // A missing Galera member or an unreachable endpoint is not the fault of the host that reports it.
-    let faults = format!(
+    let failures = format!(
         "quorate_probe_ok{{component!=\"endpoint\"}} == 0 or quorate_probe_warning{{code!=\"{REDUCED_GROUP}\"}}"
     );
     // The first operand of `or` that has the host determines its state.
     let state = format!(
-        "{up} == 0 or 2 * group by (host) (quorate_maintenance) or group by (host) ({faults}) \
+        "{up} == 0 or 2 * group by (host) (quorate_maintenance) or group by (host) ({failures}) \
          or 3 * group by (host) (quorate_agent_info) or 0 * {up}"
     );
     let states = [
@@ -107,7 +107,7 @@ pub(super) fn virtual_ips(layout: &mut Layout<'_>, queries: &Queries<'_>, texts:
     }
 }
 
-/// Names the hosts for which a condition holds, of which there should be exactly one. The value is their number.
+/// A tile with the hosts for which a condition holds. There should be exactly one; the value is their number.
 pub(super) fn holder(id: &str, condition: &str, texts: &Texts) -> Panel {
     let none = format!("{} {}", Tone::Bad.sign(), texts.plain("dashboard-no-host"));
     let expression = format!(

@@ -10,7 +10,7 @@ use crate::Tone;
 /// The name of the dashboard variable that selects the Prometheus data source.
 pub(super) const DATA_SOURCE: &str = "datasource";
 
-/// A value, and how it is shown.
+/// A value, with the tone and text that represent it.
 pub(super) type State = (i64, Tone, String);
 
 pub(super) struct Panel {
@@ -26,7 +26,7 @@ pub(super) struct Panel {
 }
 
 impl Panel {
-    /// `id` names a message with the title, and the description in its attribute `about`.
+    /// The message `id` has the title, and its attribute `about` has the description.
     fn new(kind: &'static str, id: &str, texts: &Texts, options: Value) -> Self {
         Self {
             kind,

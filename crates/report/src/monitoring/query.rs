@@ -14,7 +14,7 @@ pub(super) const MISSING: i64 = -1;
 /// The component under which every agent reports that it responds.
 const AGENT: &str = "agent";
 
-/// The hosts on which each component runs some kind of probe.
+/// For each component, the hosts that run a given kind of probe.
 pub(super) type Placement = BTreeMap<String, Vec<HostName>>;
 
 pub(super) struct Queries<'c> {
@@ -48,7 +48,7 @@ impl<'c> Queries<'c> {
         placement
     }
 
-    /// The number that the first alert on this metric compares with. Such expressions end with it.
+    /// The threshold of the first alert on this metric: the last token of its expression.
     pub fn alert_limit(&self, metric: &str) -> Option<f64> {
         let mut expressions = self.reading_alerts.iter().map(|alert| &alert.watch.expression);
         expressions.find(|expression| expression.contains(metric))?.rsplit(' ').next()?.parse().ok()
@@ -71,13 +71,14 @@ impl<'c> Queries<'c> {
         format!("({expression}) or on (host) (0 * max by (host) ({up}) + {MISSING})")
     }
 
-    /// No result for times at which Prometheus did not scrape the cluster, because nothing is known about them.
+    /// Restricts the expression to the times at which Prometheus scraped the cluster. Nothing is known about other
+    /// times.
     pub fn while_scraped(&self, expression: &str) -> String {
         format!("({expression}) and on () up{{job=\"{}\"}}", job(self.cluster))
     }
 
-    /// One series for each of the hosts on which a component works. Like `status`, this assumes that a component without
-    /// probes works while its host responds.
+    /// One series for each of the hosts on which a component works. Like `status`, this assumes that a component
+    /// without probes works while its host responds.
     pub fn working(&self, component: &str, hosts: &[HostName]) -> String {
         // Network links are probed, but no alert counts them.
         let links = self.placement(|kind| matches!(kind, ProbeKind::Link { .. })).remove(component).unwrap_or_default();
@@ -96,19 +97,21 @@ impl<'c> Queries<'c> {
         format!("({})", terms.join(" or "))
     }
 
-    /// The probe of an externally installed server passes until that is installed. It stops counting as soon as another
-    /// host has the server.
+    /// Excludes the hosts that lack an externally installed server once any host has it. The probe passes on a host
+    /// until the server is installed there.
     fn unless_not_installed(&self, component: &str) -> String {
-        let may_wait = |kind: &ProbeKind| matches!(kind, ProbeKind::Expected { .. } | ProbeKind::Service { .. });
-        if !self.agent_probes.iter().any(|(_, probe)| probe.component == component && may_wait(&probe.kind)) {
+        let may_await_install =
+            |kind: &ProbeKind| matches!(kind, ProbeKind::Expected { .. } | ProbeKind::Service { .. });
+        if !self.agent_probes.iter().any(|(_, probe)| probe.component == component && may_await_install(&probe.kind)) {
             return String::new();
         }
-        let [awaited, all] = ["awaited", "ok"].map(|name| format!("quorate_probe_{name}{{component=\"{component}\"}}"));
-        format!(" unless on (host) ({awaited} and on (name) ({all} unless {awaited}))")
+        let [not_installed, all] =
+            ["awaited", "ok"].map(|name| format!("quorate_probe_{name}{{component=\"{component}\"}}"));
+        format!(" unless on (host) ({not_installed} and on (name) ({all} unless {not_installed}))")
     }
 }
 
-/// Host names are DNS labels, which have no special characters of regular expressions.
+/// Host names are DNS labels, so they contain no regex metacharacters.
 fn host_matcher(hosts: &[HostName]) -> String {
     format!("host=~\"{}\"", hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join("|"))
 }

@@ -31,14 +31,14 @@ pub(super) fn disks(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Text
         return;
     }
     let steps = [(1.0, Tone::Warning), (LOW_SPACE_PERCENT as f64, Tone::Good)];
-    let mut now =
+    let mut current =
         Panel::bars("dashboard-disk-free", texts).with("thresholds", thresholds(Tone::Bad, &steps)).with("decimals", 0);
     let mut history = Panel::graph("dashboard-disk-history", "bytes", None, texts);
     for (component, hosts) in &disks {
         let [free, size] = ["free", "size"]
             .map(|name| format!("min by (host) (quorate_disk_{name}_bytes{{component=\"{component}\"}})"));
         let legend = format!("{{{{host}}}}: {}", component_name(component, texts));
-        now = now.query(queries.or_missing(&format!("100 * {free} / {size}"), hosts), &legend);
+        current = current.query(queries.or_missing(&format!("100 * {free} / {size}"), hosts), &legend);
         history = history.query(free, legend);
     }
     let heals = queries.cluster.glusterfs().map(|_| {
@@ -46,7 +46,7 @@ pub(super) fn disks(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Text
             .query("max by (host) (quorate_storage_unhealed_files)", "{{host}}")
     });
     layout.section(texts.plain("dashboard-section-disks"));
-    layout.line(height_of_bars(disks.values().map(Vec::len).sum()).max(8), [now, history].into_iter().chain(heals));
+    layout.line(height_of_bars(disks.values().map(Vec::len).sum()).max(8), [current, history].into_iter().chain(heals));
 }
 
 pub(super) fn certificates(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Texts) {

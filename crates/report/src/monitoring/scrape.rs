@@ -24,8 +24,8 @@ pub fn prometheus(cluster: &Cluster, texts: &Texts) -> String {
     let targets: String = cluster.hosts.iter().map(target).collect();
     let (header, rules, labels) =
         (comment("scrape-header", ""), comment("scrape-rules", ""), comment("scrape-labels", "    "));
-    // The first scrape takes up to 10 s, which is less than the evaluation interval: starting Prometheus fires no alert.
-    // Unlike a file name, a pattern may match nothing.
+    // The first scrape takes up to 10 s, which is less than the evaluation interval, so starting Prometheus fires no
+    // alert. `rule_files` has a glob, because a glob may match nothing, whereas a named file must exist.
     format!(
         r#"{header}
 global:

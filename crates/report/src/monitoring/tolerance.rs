@@ -1,7 +1,7 @@
 //! Translates the rule of a capability into a PromQL expression for its remaining failure tolerance.
 //!
 //! A rule is a conjunction of groups, each of which needs some number of members on different hosts. The tolerance of a
-//! conjunction is the lowest tolerance of its groups, and that of a group depends only on its number of working members.
+//! conjunction is the lowest tolerance of its groups. That of a group depends only on its number of working members.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,13 +20,13 @@ pub(super) struct Tolerance {
     pub subject: Subject,
     /// The tolerance while everything works; `None` if the capability runs outside the cluster.
     pub full: Option<usize>,
-    /// `None` if the rule is not a conjunction of groups. No value is better than a wrong one.
+    /// `None` if the rule is not a conjunction of groups. The tile then stays empty rather than wrong.
     pub expression: Option<String>,
 }
 
 pub(super) fn tolerances(queries: &Queries<'_>) -> Vec<Tolerance> {
     let cluster = queries.cluster;
-    let (scopes, watched) = (components::scopes(cluster), components::monitored_external_dependencies(cluster));
+    let (scopes, monitored) = (components::scopes(cluster), components::monitored_external_dependencies(cluster));
     let mut rows = Vec::new();
     for (capability, rule) in components::capabilities(cluster) {
         if components::named_services(cluster).any(|service| service.capability == capability) {
@@ -39,7 +39,10 @@ pub(super) fn tolerances(queries: &Queries<'_>) -> Vec<Tolerance> {
     }
     let observed = |rule: &Rule| {
         !rule.leaves().is_empty()
-            || rule.external_dependencies().iter().any(|what| watched.iter().any(|(name, _)| name == what))
+            || rule
+                .external_dependencies()
+                .iter()
+                .any(|dependency| monitored.iter().any(|(name, _)| name == dependency))
     };
     let hosts: Vec<HostName> = cluster.hosts.iter().map(|host| host.name.clone()).collect();
     let mut tolerances = Vec::new();
@@ -74,10 +77,11 @@ fn add_groups(queries: &Queries<'_>, rule: &Rule, terms: &mut BTreeSet<String>) 
         Rule::All(of) => return of.iter().try_for_each(|rule| add_groups(queries, rule, terms)),
         Rule::Up { .. } => format!("{} - 1", working_members(queries, std::slice::from_ref(rule))?),
         Rule::Quorum { recounts: true, of } => {
-            let (working, least) = (working_members(queries, of)?, components::quorum(of.len(), true, Losses::Settled));
+            let (working, quorum_size) =
+                (working_members(queries, of)?, components::quorum(of.len(), true, Losses::Settled));
             // A last member keeps its quorum if the others left gracefully.
             let reduced = format!("quorate_probe_warning{{code=\"{REDUCED_GROUP}\"}}");
-            format!("ceil(({working} >= {least} or {working} and on () {reduced}) / 2) - 1 or vector({DOWN})")
+            format!("ceil(({working} >= {quorum_size} or {working} and on () {reduced}) / 2) - 1 or vector({DOWN})")
         }
         Rule::Succession { alone, of } => {
             format!("clamp_max({} - {}, 1)", working_members(queries, of)?, if *alone { 1 } else { 2 })
@@ -128,24 +132,25 @@ struct Conditions {
 /// `scope` is the cluster without the services and endpoints that the capability does not use.
 fn conditions(queries: &Queries<'_>, rule: &Rule, scope: &Cluster, foundation: &BTreeSet<Capability>) -> Conditions {
     let mut found = Conditions::default();
-    let in_front = |endpoint: &model::Endpoint| foundation.contains(&components::capability_of(endpoint));
+    let is_required = |endpoint: &model::Endpoint| foundation.contains(&components::capability_of(endpoint));
     for port in components::published(scope) {
-        if in_front(port.endpoint) && port.endpoint.ports_by == Owner::Quorate {
+        if is_required(port.endpoint) && port.endpoint.ports_by == Owner::Quorate {
             let (component, name) = (&port.probe.component, &port.probe.name);
             found.outage.push(format!("max(quorate_probe_ok{{component=\"{component}\",name=\"{name}\"}}) == 0"));
         }
     }
-    for (_, vip) in scope.vips().filter(|(endpoint, _)| in_front(endpoint) && endpoint.address_by == Owner::Quorate) {
+    for (_, vip) in scope.vips().filter(|(endpoint, _)| is_required(endpoint) && endpoint.address_by == Owner::Quorate)
+    {
         // A host whose agent does not respond may still hold the address.
         let held = format!("max(quorate_vip_held{{address=\"{}\"}})", vip.address);
         found.outage.push(format!("{held} == 0 unless on () {} == 0", queries.up()));
     }
-    let outside = components::monitored_external_dependencies(scope).into_iter();
-    let outside = outside
-        .filter(|(what, _)| rule.external_dependencies().contains(&what.as_str()))
+    let external = components::monitored_external_dependencies(scope).into_iter();
+    let external = external
+        .filter(|(dependency, _)| rule.external_dependencies().contains(&dependency.as_str()))
         .map(|(_, component)| component);
     let storage = foundation.contains(&Capability::Storage);
-    for component in outside.chain(storage.then_some(MOUNT)).collect::<BTreeSet<_>>() {
+    for component in external.chain(storage.then_some(MOUNT)).collect::<BTreeSet<_>>() {
         let hosts = queries.members(component);
         if !hosts.is_empty() {
             found.outage.push(format!("{} == 0", count(&queries.working(component, hosts))));

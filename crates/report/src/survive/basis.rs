@@ -11,7 +11,7 @@ use crate::{columns, numbers, table};
 /// The maximum number of hosts with individual failure rates that are listed.
 const MAX_HOSTS: usize = 40;
 
-/// The rates with their sources, the method, and what is not modelled.
+/// The rates with their sources, the method, and the limits of the model.
 pub fn basis(cluster: &Cluster, texts: &Texts) -> Markup {
     let (kind, name) = (String::new(), String::new());
     let configured = &cluster.availability;
@@ -33,16 +33,16 @@ pub fn basis(cluster: &Cluster, texts: &Texts) -> Markup {
             row(&texts.plain(&format!("page-rate-{id}")), rates::of(cluster, &loss), &texts.plain(&source))
         })
         .collect();
-    let own: Vec<_> = cluster.hosts.iter().filter(|h| h.availability.is_some()).collect();
-    rows.extend(own.iter().take(MAX_HOSTS).map(|host| {
+    let with_own_rate: Vec<_> = cluster.hosts.iter().filter(|h| h.availability.is_some()).collect();
+    rows.extend(with_own_rate.iter().take(MAX_HOSTS).map(|host| {
         let name = texts.get("page-loss-host", &[("host", host.name.to_string())]);
         row(&name, rates::of(cluster, &Loss::Host(host.name.clone())), &texts.plain("page-source-file"))
     }));
     let columns = columns(&["page-rate-of", "page-mtbf#", "page-mttr#", "page-unavailability#", "page-source"], texts);
     html! {
         (table(&texts.plain("page-rates-caption"), &columns, &rows))
-        @if own.len() > MAX_HOSTS {
-            p class="quiet" { (texts.get("page-more", &[("count", (own.len() - MAX_HOSTS).to_string())])) }
+        @if with_own_rate.len() > MAX_HOSTS {
+            p class="quiet" { (texts.get("page-more", &[("count", (with_own_rate.len() - MAX_HOSTS).to_string())])) }
         }
         p { (texts.plain("page-method")) }
         h3 { (texts.plain("page-not-modelled")) }

@@ -16,21 +16,21 @@ use super::{architecture, document, section, tree, words};
 /// Renders a survey. `trees` are drawn in order; a capability without one appears only in the tables.
 pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, CapabilityTree)], texts: &Texts) -> String {
     let title = texts.get("page-survive-title", &[("cluster", survey.cluster.clone())]);
-    let drawn = html! {
+    let tree_drawings = html! {
         p { (texts.plain("page-trees-intro")) }
         (tree::legend(texts))
-        @for (capability, of) in trees {
+        @for (capability, fault_tree) in trees {
             h3 id=(format!("tree-of-{}", capability.id())) { (words::capability(texts, *capability)) }
-            (tree::tree(*capability, of, texts))
+            (tree::tree(*capability, fault_tree, texts))
         }
     };
-    let single = html! {
+    let single_points_section = html! {
         @if !survey.single_points.is_empty() || survey.single_parts.is_empty() { (verdict::single_points(survey, texts)) }
         @for note in &survey.single_parts { p { (texts.note(note)) } }
         @for note in survey.split_brains.iter().chain(&survey.data_loss_risks) { p { strong { (texts.note(note)) } } }
     };
     let mut sections: Vec<(&str, &str, Markup)> = vec![
-        ("single", "page-heading-single", single),
+        ("single", "page-heading-single", single_points_section),
         ("capabilities", "page-heading-capabilities", tables::capabilities(survey, texts)),
         (
             "architecture-section",
@@ -43,7 +43,7 @@ pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, Capability
         sections.push(("cuts", "page-heading-cuts", tables::cuts(survey, texts)));
     }
     if !trees.is_empty() {
-        sections.push(("trees", "page-heading-trees", drawn));
+        sections.push(("trees", "page-heading-trees", tree_drawings));
     }
     sections.push(("importance", "page-heading-importance", tables::importance(survey, texts)));
     sections.push(("basis", "page-heading-basis", basis::basis(cluster, texts)));

@@ -14,8 +14,8 @@ const MAX_SETS_IN_CELL: usize = 3;
 /// The maximum number of network partitions that are listed.
 const MAX_CUTS: usize = 40;
 
-fn yes(holds: bool, texts: &Texts) -> Markup {
-    if holds { badge(Tone::Good, &texts.plain("page-yes")) } else { badge(Tone::Bad, &texts.plain("page-no")) }
+fn yes(value: bool, texts: &Texts) -> Markup {
+    if value { badge(Tone::Good, &texts.plain("page-yes")) } else { badge(Tone::Bad, &texts.plain("page-no")) }
 }
 
 /// One row per capability.
@@ -49,7 +49,7 @@ fn capability(c: &CapabilitySurvey, texts: &Texts) -> Markup {
         None => texts.plain("page-margin-many"),
     };
     let sets = describe_cut_sets(c, texts);
-    let order = |place: usize| texts.get("page-order", &[("order", (place + 1).to_string())]);
+    let order = |index: usize| texts.get("page-order", &[("order", (index + 1).to_string())]);
     html! {
         th scope="row" {
             (words::capability(texts, c.capability))
@@ -76,7 +76,7 @@ fn capability(c: &CapabilitySurvey, texts: &Texts) -> Markup {
             td class="number" colspan="3" { (texts.plain("page-too-large")) }
         }
         td class="number" {
-            @for (place, count) in c.cut_sets.iter().enumerate() { div { (order(place)) (texts.plain("page-colon")) (numbers::grouped(count)) } }
+            @for (index, count) in c.cut_sets.iter().enumerate() { div { (order(index)) (texts.plain("page-colon")) (numbers::grouped(count)) } }
             @if c.cut_sets.is_empty() { "–" }
         }
     }
@@ -138,13 +138,13 @@ pub fn cuts(survey: &Survey, texts: &Texts) -> Markup {
 }
 
 fn sides(near: bool, far: bool, texts: &Texts) -> Markup {
-    let (tone, word) = match (near, far) {
+    let (tone, id) = match (near, far) {
         (false, true) => (Tone::Good, "page-side-far"),
         (true, false) => (Tone::Warning, "page-side-near"),
         (true, true) => (Tone::Plain, "page-side-both"),
         (false, false) => (Tone::Bad, "page-side-none"),
     };
-    badge(tone, &texts.plain(word))
+    badge(tone, &texts.plain(id))
 }
 
 /// The most important basic events of each capability.
@@ -161,13 +161,13 @@ pub fn importance(survey: &Survey, texts: &Texts) -> Markup {
     }
 }
 
-fn importance_row(of: &LossImportance, texts: &Texts) -> Markup {
-    let loss: &Loss = &of.loss;
+fn importance_row(importance: &LossImportance, texts: &Texts) -> Markup {
+    let loss: &Loss = &importance.loss;
     html! {
         th scope="row" { (words::loss(texts, loss)) }
-        td class="number" { (numbers::significant(of.fussell_vesely)) }
-        td class="number" { (numbers::significant(of.birnbaum)) }
-        td class="number" { (numbers::significant(of.raw)) }
-        td class="number" { (of.rrw.map_or("∞".to_owned(), numbers::significant)) }
+        td class="number" { (numbers::significant(importance.fussell_vesely)) }
+        td class="number" { (numbers::significant(importance.birnbaum)) }
+        td class="number" { (numbers::significant(importance.raw)) }
+        td class="number" { (importance.rrw.map_or("∞".to_owned(), numbers::significant)) }
     }
 }

@@ -15,31 +15,31 @@ const MAX_SINGLE_POINTS: usize = 60;
 
 /// The summary at the top of the page.
 pub fn verdict(survey: &Survey, texts: &Texts) -> Markup {
-    let of = |which: &dyn Fn(&CapabilitySurvey) -> bool| -> Vec<Capability> {
-        survey.capabilities.iter().filter(|c| which(c)).map(|c| c.capability).collect()
+    let select = |predicate: &dyn Fn(&CapabilitySurvey) -> bool| -> Vec<Capability> {
+        survey.capabilities.iter().filter(|c| predicate(c)).map(|c| c.capability).collect()
     };
-    let lost = of(&|c| !c.works);
-    let none = of(&|c| c.works && !c.survives_any_one);
-    let one = of(&|c| c.works && c.survives_any_one && !c.survives_any_two);
-    let two = of(&|c| c.works && c.survives_any_two);
+    let lost = select(&|c| !c.works);
+    let survive_none = select(&|c| c.works && !c.survives_any_one);
+    let survive_one = select(&|c| c.works && c.survives_any_one && !c.survives_any_two);
+    let survive_two = select(&|c| c.works && c.survives_any_two);
     let (tone, headline) = if survey.capabilities.is_empty() {
         (Tone::Warning, "page-verdict-empty")
     } else if !lost.is_empty() {
         (Tone::Bad, "page-verdict-lost")
-    } else if !none.is_empty() {
+    } else if !survive_none.is_empty() {
         (Tone::Bad, "page-verdict-none")
     } else if !survey.single_points.is_empty() {
         (Tone::Warning, "page-verdict-other")
-    } else if one.is_empty() {
+    } else if survive_one.is_empty() {
         (Tone::Good, "page-verdict-two")
     } else {
         (Tone::Good, "page-verdict-one")
     };
     let lines = [
         ("page-verdict-lost-line", lost),
-        ("page-verdict-none-line", none),
-        ("page-verdict-one-line", one),
-        ("page-verdict-two-line", two),
+        ("page-verdict-none-line", survive_none),
+        ("page-verdict-one-line", survive_one),
+        ("page-verdict-two-line", survive_two),
     ];
     let without: Vec<String> = survey.without.iter().map(ToString::to_string).collect();
     html! {
@@ -49,8 +49,8 @@ pub fn verdict(survey: &Survey, texts: &Texts) -> Markup {
                 p { strong { (texts.get("page-without", &[("hosts", words::list(texts, &without, 12))])) } }
             }
             ul {
-                @for (line, which) in lines.into_iter().filter(|(_, which)| !which.is_empty()) {
-                    li { (texts.get(line, &[("capabilities", words::capabilities(texts, which))])) }
+                @for (line, capabilities) in lines.into_iter().filter(|(_, capabilities)| !capabilities.is_empty()) {
+                    li { (texts.get(line, &[("capabilities", words::capabilities(texts, capabilities))])) }
                 }
                 @if !survey.single_points.is_empty() {
                     li { (texts.get("page-verdict-single", &[("count", by_loss(survey).len().to_string())])) }
@@ -69,7 +69,6 @@ fn by_loss(survey: &Survey) -> BTreeMap<&Loss, Vec<&SinglePoint>> {
     found
 }
 
-/// Lists the single points of failure.
 pub fn single_points(survey: &Survey, texts: &Texts) -> Markup {
     let points = by_loss(survey);
     if points.is_empty() {
@@ -84,8 +83,8 @@ pub fn single_points(survey: &Survey, texts: &Texts) -> Markup {
             @for (loss, points) in points.iter().take(MAX_SINGLE_POINTS) {
                 li {
                     strong { (words::loss(texts, loss)) } (texts.plain("page-colon"))
-                    @let ended = words::capabilities(texts, points.iter().map(|p| p.capability));
-                    (texts.get("page-single-ends", &[("capabilities", ended)]))
+                    @let affected = words::capabilities(texts, points.iter().map(|p| p.capability));
+                    (texts.get("page-single-ends", &[("capabilities", affected)]))
                     @let components = components(points);
                     @if !components.is_empty() {
                         " " (texts.get("page-single-runs", &[("components", names(&components, texts))]))

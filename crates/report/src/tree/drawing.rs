@@ -7,7 +7,7 @@ use survival::fault_tree::GateKind;
 use super::shape::{Node, Shape, Symbol, gate_word};
 use crate::svg::{at, fit, path, text, width, wrap};
 
-/// Pixels.
+// Dimensions in pixels.
 const BOX_WIDTH: f64 = 196.0;
 const INDENT: f64 = 34.0;
 const GAP: f64 = 10.0;
@@ -23,9 +23,9 @@ const MAX_WIDTH: f64 = 1180.0;
 pub fn draw(shape: &Shape) -> ((f64, f64), String) {
     let mut pen = Pen { shape, out: String::new() };
     let margin = 6.0;
-    let wide: f64 = shape.top.inputs.iter().map(|n| extent(n).0 + GAP).sum();
-    let size = if shape.top.inputs.len() > 1 && wide <= MAX_WIDTH {
-        pen.spread(&shape.top, margin, margin, wide - GAP)
+    let total_width: f64 = shape.top.inputs.iter().map(|n| extent(n).0 + GAP).sum();
+    let size = if shape.top.inputs.len() > 1 && total_width <= MAX_WIDTH {
+        pen.spread(&shape.top, margin, margin, total_width - GAP)
     } else if shape.top.inputs.len() > 1 {
         pen.columns(&shape.top, margin, margin)
     } else {
@@ -48,8 +48,8 @@ fn extent(node: &Node) -> (f64, f64) {
     match node.sign {
         Symbol::Gate { .. } => {
             let below: Vec<(f64, f64)> = node.inputs.iter().map(extent).collect();
-            let wide = below.iter().map(|(w, _)| INDENT + w).fold(BOX_WIDTH, f64::max);
-            (wide, box_height(node) + GATE + below.iter().map(|(_, h)| h + GAP).sum::<f64>())
+            let total_width = below.iter().map(|(w, _)| INDENT + w).fold(BOX_WIDTH, f64::max);
+            (total_width, box_height(node) + GATE + below.iter().map(|(_, h)| h + GAP).sum::<f64>())
         }
         _ => (BOX_WIDTH, leaf_height(node)),
     }
@@ -65,25 +65,25 @@ fn leaf_lines(node: &Node) -> Vec<String> {
 
 /// Splits the nodes, in order, into as many columns of similar height as fit the page.
 fn in_columns(nodes: &[Node]) -> Vec<Vec<&Node>> {
-    let wide = nodes.iter().map(|n| extent(n).0).fold(BOX_WIDTH, f64::max) + INDENT + GAP;
-    let most = ((MAX_WIDTH / wide) as usize).clamp(1, nodes.len().max(1));
+    let column_width = nodes.iter().map(|n| extent(n).0).fold(BOX_WIDTH, f64::max) + INDENT + GAP;
+    let max_columns = ((MAX_WIDTH / column_width) as usize).clamp(1, nodes.len().max(1));
     let highest = nodes.iter().map(|n| extent(n).1).fold(0.0, f64::max);
     let total: f64 = nodes.iter().map(|n| extent(n).1 + GAP).sum();
-    let mut limit = (total / most as f64).max(highest + GAP);
+    let mut limit = (total / max_columns as f64).max(highest + GAP);
     loop {
         let mut columns: Vec<(f64, Vec<&Node>)> = vec![(0.0, vec![])];
         for node in nodes {
-            let high = extent(node).1 + GAP;
-            if columns.last().is_some_and(|(filled, of)| !of.is_empty() && filled + high > limit) {
+            let node_height = extent(node).1 + GAP;
+            if columns.last().is_some_and(|(filled, column)| !column.is_empty() && filled + node_height > limit) {
                 columns.push((0.0, vec![]));
             }
-            if let Some((filled, of)) = columns.last_mut() {
-                *filled += high;
-                of.push(node);
+            if let Some((filled, column)) = columns.last_mut() {
+                *filled += node_height;
+                column.push(node);
             }
         }
-        if columns.len() <= most {
-            return columns.into_iter().map(|(_, of)| of).collect();
+        if columns.len() <= max_columns {
+            return columns.into_iter().map(|(_, column)| column).collect();
         }
         limit *= 1.05;
     }
@@ -100,53 +100,53 @@ impl Pen<'_> {
     }
 
     /// Draws the top event centred above its inputs.
-    fn spread(&mut self, top: &Node, x: f64, y: f64, wide: f64) -> (f64, f64) {
-        let wide = wide.max(BOX_WIDTH);
-        let middle = x + wide / 2.0;
+    fn spread(&mut self, top: &Node, x: f64, y: f64, total_width: f64) -> (f64, f64) {
+        let total_width = total_width.max(BOX_WIDTH);
+        let middle = x + total_width / 2.0;
         self.gate_box(top, middle - BOX_WIDTH / 2.0, y, true);
         self.gate_symbol(top, middle, y + box_height(top) + 6.0);
         let bus = y + box_height(top) + GATE + 4.0;
         let inputs = bus + 14.0;
         self.add(path(&format!("M{} {}V{}", at(middle), at(bus - 5.0), at(bus)), "line"));
-        let (mut place, mut deepest) = (x, 0.0_f64);
+        let (mut next_x, mut max_height) = (x, 0.0_f64);
         let (mut first, mut last) = (None, middle);
         for node in &top.inputs {
             let (w, h) = extent(node);
             // A line enters a box or a leaf's symbol from above.
-            let entry = if matches!(node.sign, Symbol::Gate { .. }) { place + BOX_WIDTH / 2.0 } else { place + 12.0 };
+            let entry = if matches!(node.sign, Symbol::Gate { .. }) { next_x + BOX_WIDTH / 2.0 } else { next_x + 12.0 };
             self.add(path(&format!("M{} {}V{}", at(entry), at(bus), at(inputs)), "line"));
-            self.draw_stacked(node, place, inputs, false);
+            self.draw_stacked(node, next_x, inputs, false);
             first = first.or(Some(entry));
             last = entry;
-            deepest = deepest.max(h);
-            place += w + GAP;
+            max_height = max_height.max(h);
+            next_x += w + GAP;
         }
         let from = first.unwrap_or(middle).min(middle);
         self.add(path(&format!("M{} {}H{}", at(from), at(bus), at(last.max(middle))), "line"));
-        (wide, inputs + deepest - y)
+        (total_width, inputs + max_height - y)
     }
 
     /// Draws the top event above several columns of inputs.
     fn columns(&mut self, top: &Node, x: f64, y: f64) -> (f64, f64) {
         let columns = in_columns(&top.inputs);
-        let wide = top.inputs.iter().map(|n| extent(n).0).fold(BOX_WIDTH, f64::max) + INDENT + GAP;
+        let column_width = top.inputs.iter().map(|n| extent(n).0).fold(BOX_WIDTH, f64::max) + INDENT + GAP;
         self.gate_box(top, x, y, true);
         self.gate_symbol(top, x + 18.0, y + box_height(top) + 6.0);
         let bus = y + box_height(top) + GATE + 4.0;
-        let last = x + 18.0 + (columns.len() as f64 - 1.0) * wide;
+        let last = x + 18.0 + (columns.len() as f64 - 1.0) * column_width;
         self.add(path(&format!("M{} {}V{}H{}", at(x + 18.0), at(bus - 5.0), at(bus), at(last)), "line"));
-        let mut deepest = 0.0_f64;
-        for (place, nodes) in columns.iter().enumerate() {
-            let left = x + place as f64 * wide;
-            let (mut under, mut end) = (bus + 14.0, bus);
+        let mut max_height = 0.0_f64;
+        for (index, nodes) in columns.iter().enumerate() {
+            let left = x + index as f64 * column_width;
+            let (mut next_y, mut end) = (bus + 14.0, bus);
             for node in nodes {
-                end = self.branch(node, left, under);
-                under += extent(node).1 + GAP;
+                end = self.branch(node, left, next_y);
+                next_y += extent(node).1 + GAP;
             }
             self.add(path(&format!("M{} {}V{}", at(left + 18.0), at(bus), at(end)), "line"));
-            deepest = deepest.max(under);
+            max_height = max_height.max(next_y);
         }
-        (columns.len() as f64 * wide - GAP, deepest - y)
+        (columns.len() as f64 * column_width - GAP, max_height - y)
     }
 
     /// Draws a node to the right of a vertical line, and connects it. Returns the y coordinate of the junction.
@@ -166,12 +166,12 @@ impl Pen<'_> {
             return self.leaf(node, x, y);
         }
         let stem = x + 18.0;
-        let mut place = y + box_height(node) + GATE;
-        let start = place - 5.0;
+        let mut next_y = y + box_height(node) + GATE;
+        let start = next_y - 5.0;
         let mut end = start;
         for input in &node.inputs {
-            end = self.branch(input, x, place);
-            place += extent(input).1 + GAP;
+            end = self.branch(input, x, next_y);
+            next_y += extent(input).1 + GAP;
         }
         self.add(path(&format!("M{} {}V{}", at(stem), at(start), at(end)), "line"));
         self.gate_box(node, x, y, top);
@@ -184,20 +184,20 @@ impl Pen<'_> {
             Symbol::Gate { gate, .. } => self.shape.references.get(&gate).map(|n| format!("T{n}")),
             _ => None,
         };
-        let high = box_height(node);
+        let node_height = box_height(node);
         self.add(html! {
             g {
                 title { (node.label) }
-                rect x=(at(x)) y=(at(y)) width=(at(BOX_WIDTH)) height=(at(high)) rx="2" class=(class) {}
-                @for (place, line) in lines(node).iter().enumerate() {
+                rect x=(at(x)) y=(at(y)) width=(at(BOX_WIDTH)) height=(at(node_height)) rx="2" class=(class) {}
+                @for (index, line) in lines(node).iter().enumerate() {
                     @let class = if top { "title middle" } else { "middle" };
-                    (text(x + BOX_WIDTH / 2.0, y + 5.0 + FONT_SIZE + place as f64 * LINE_HEIGHT, class, line))
+                    (text(x + BOX_WIDTH / 2.0, y + 5.0 + FONT_SIZE + index as f64 * LINE_HEIGHT, class, line))
                 }
             }
         });
         if let Some(reference) = reference {
             // The transfer symbol, which marks the target of a reference.
-            let (right, middle) = (x + BOX_WIDTH, y + high + 14.0);
+            let (right, middle) = (x + BOX_WIDTH, y + node_height + 14.0);
             self.add(html! { g {
                 (path(&format!("M{} {}l8 13h-16z", at(right - 14.0), at(middle - 9.0)), "box"))
                 (text(right - 26.0, middle + 3.0, "small end", &reference))
@@ -209,19 +209,19 @@ impl Pen<'_> {
     fn gate_symbol(&mut self, node: &Node, x: f64, y: f64) {
         let Symbol::Gate { kind, of, .. } = node.sign else { return };
         self.add(path(&format!("M{} {}v6", at(x), at(y - 6.0)), "line"));
-        let word = gate_word(kind, of);
+        let label = gate_word(kind, of);
         self.out.push_str(&match kind {
             GateKind::And => and_gate(x - 13.0, y),
             GateKind::Or => or_gate(x - 13.0, y),
             GateKind::AtLeast(k) => vote_gate(x, y, &format!("{k}/{of}")),
             _ => vote_gate(x, y, ""),
         });
-        self.add(text(x + 22.0, y + 15.0, "dim", &word));
+        self.add(text(x + 22.0, y + 15.0, "dim", &label));
     }
 
     fn leaf(&mut self, node: &Node, x: f64, y: f64) {
         let (x, middle) = (x + 12.0, y + leaf_height(node) / 2.0);
-        let sign = match &node.sign {
+        let symbol = match &node.sign {
             Symbol::Event { again } => circle(x, middle, if *again { "event dashed" } else { "event" }),
             Symbol::Transfer(_) => triangle(x, middle),
             Symbol::House(happened) => house(x, middle, *happened),
@@ -236,12 +236,12 @@ impl Pen<'_> {
         self.add(html! {
             g {
                 title { (node.label) }
-                (maud::PreEscaped(sign))
-                @for (place, line) in lines.iter().enumerate() {
-                    @let first_line = reference.as_ref().filter(|_| place == 0);
+                (maud::PreEscaped(symbol))
+                @for (index, line) in lines.iter().enumerate() {
+                    @let first_line = reference.as_ref().filter(|_| index == 0);
                     @let prefix = first_line.map(|r| format!("{r} · ")).unwrap_or_default();
                     @let line = fit(&format!("{prefix}{line}"), BOX_WIDTH - 30.0 + width(&prefix, FONT_SIZE), FONT_SIZE);
-                    (text(x + 16.0, first + place as f64 * LINE_HEIGHT, "", &line))
+                    (text(x + 16.0, first + index as f64 * LINE_HEIGHT, "", &line))
                 }
             }
         });
@@ -256,9 +256,9 @@ pub fn or_gate(x: f64, y: f64) -> String {
     path(&format!("M{} {}q1 -16 13 -23q12 7 13 23q-13 -7 -26 0z", at(x), at(y + 23.0)), "gate").into_string()
 }
 
-pub fn vote_gate(x: f64, y: f64, word: &str) -> String {
+pub fn vote_gate(x: f64, y: f64, label: &str) -> String {
     let shape = path(&format!("M{} {}l7 -11.5h16l7 11.5l-7 11.5h-16z", at(x - 15.0), at(y + 11.5)), "gate");
-    html! { (shape) (text(x, y + 15.5, "small middle", word)) }.into_string()
+    html! { (shape) (text(x, y + 15.5, "small middle", label)) }.into_string()
 }
 
 pub fn circle(x: f64, y: f64, class: &str) -> String {

@@ -25,9 +25,8 @@ pub fn tree(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Mar
     }
 }
 
-/// The legend of the symbols.
 pub fn legend(texts: &Texts) -> Markup {
-    let signs = [
+    let symbols = [
         (drawing::and_gate(2.0, 1.0), "page-tree-and"),
         (drawing::or_gate(2.0, 1.0), "page-tree-or"),
         (drawing::vote_gate(15.0, 1.0, "2/3"), "page-tree-vote"),
@@ -39,12 +38,12 @@ pub fn legend(texts: &Texts) -> Markup {
     ];
     html! {
         p class="legend" {
-            @for (sign, word) in signs {
+            @for (symbol, label) in symbols {
                 span {
                     svg xmlns="http://www.w3.org/2000/svg" width="30" height="26" viewBox="0 0 30 26" aria-hidden="true" {
-                        (PreEscaped(sign))
+                        (PreEscaped(symbol))
                     }
-                    (texts.plain(word))
+                    (texts.plain(label))
                 }
             }
         }

@@ -19,7 +19,6 @@ const MAX_DEPTH: usize = 12;
 /// The ID of the synthetic gate for a top event that is not a gate.
 const SYNTHETIC_GATE: GateId = GateId(usize::MAX);
 
-/// The symbol of a node.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Symbol {
     Gate {
@@ -63,11 +62,11 @@ pub fn shape(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Sh
             *parent_counts.entry(*gate).or_insert(0) += 1;
         }
     }
-    let make = |deepest| {
+    let build = |depth_limit| {
         let mut builder = ShapeBuilder {
             of: tree,
             texts,
-            deepest,
+            deepest: depth_limit,
             parent_counts: &parent_counts,
             drawn: HashSet::new(),
             seen: HashSet::new(),
@@ -88,12 +87,12 @@ pub fn shape(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Sh
         (top, builder.nodes, builder.cut)
     };
     // The deepest drawing that is small enough.
-    let mut chosen = make(1);
-    for deepest in 2..=MAX_DEPTH {
+    let mut chosen = build(1);
+    for depth_limit in 2..=MAX_DEPTH {
         if !chosen.2 {
             break;
         }
-        let next = make(deepest);
+        let next = build(depth_limit);
         if next.1 > MAX_NODES {
             break;
         }
@@ -114,7 +113,6 @@ struct ShapeBuilder<'a> {
     drawn: HashSet<GateId>,
     seen: HashSet<EventId>,
     nodes: usize,
-    /// Whether something was left out.
     cut: bool,
 }
 
@@ -128,8 +126,8 @@ impl ShapeBuilder<'_> {
                 leaf(words::loss(self.texts, &self.of.losses[event.0]), Symbol::Event { again })
             }
             Input::Constant(happened) => {
-                let word = if happened { "page-tree-happened" } else { "page-tree-impossible" };
-                leaf(self.texts.plain(word), Symbol::House(happened))
+                let id = if happened { "page-tree-happened" } else { "page-tree-impossible" };
+                leaf(self.texts.plain(id), Symbol::House(happened))
             }
             Input::Gate(gate) => {
                 let label = self.label(gate);
@@ -166,15 +164,15 @@ impl ShapeBuilder<'_> {
     /// A gate's inputs. To save boxes, a nested AND or OR gate of the same kind is inlined if it has no other parent
     /// and does not represent a host.
     fn inputs(&self, gate: GateId) -> Vec<Input> {
-        let of = &self.of.tree.gates[gate.0];
-        if !matches!(of.kind, GateKind::And | GateKind::Or) {
-            return of.inputs.clone();
+        let definition = &self.of.tree.gates[gate.0];
+        if !matches!(definition.kind, GateKind::And | GateKind::Or) {
+            return definition.inputs.clone();
         }
         let mut found: Vec<Input> = Vec::new();
         let mut known: HashSet<Input> = HashSet::new();
-        for input in &of.inputs {
+        for input in &definition.inputs {
             let inner = match input {
-                Input::Gate(inner) if self.of.tree.gates[inner.0].kind == of.kind && self.may_merge(*inner) => {
+                Input::Gate(inner) if self.of.tree.gates[inner.0].kind == definition.kind && self.may_merge(*inner) => {
                     self.inputs(*inner)
                 }
                 other => vec![*other],
@@ -189,7 +187,7 @@ impl ShapeBuilder<'_> {
         let implied: HashSet<Input> = found
             .iter()
             .filter_map(|i| match i {
-                Input::Gate(inner) if self.of.tree.gates[inner.0].kind == of.kind => Some(*inner),
+                Input::Gate(inner) if self.of.tree.gates[inner.0].kind == definition.kind => Some(*inner),
                 _ => None,
             })
             .flat_map(|inner| self.of.tree.gates[inner.0].inputs.iter().copied())
@@ -205,24 +203,24 @@ impl ShapeBuilder<'_> {
     /// Derives a gate's label from its structure. Trees that are generated from rules have only a few patterns.
     fn label(&self, gate: GateId) -> String {
         let texts = self.texts;
-        let of = &self.of.tree.gates[gate.0];
+        let definition = &self.of.tree.gates[gate.0];
         if let Some(host) = self.host_down(gate) {
             return texts.get("page-tree-host", &[("host", host)]);
         }
         if let Some((component, host)) = self.component_down(Input::Gate(gate)) {
             return texts.get("page-tree-component", &[("component", component), ("host", host)]);
         }
-        let total = of.inputs.len().to_string();
+        let total = definition.inputs.len().to_string();
         let components: Option<BTreeSet<String>> =
-            of.inputs.iter().map(|i| self.component_down(*i).map(|(component, _)| component)).collect();
+            definition.inputs.iter().map(|i| self.component_down(*i).map(|(component, _)| component)).collect();
         let hosts: Option<BTreeSet<String>> =
-            of.inputs.iter().map(|i| self.component_down(*i).map(|(_, host)| host)).collect();
+            definition.inputs.iter().map(|i| self.component_down(*i).map(|(_, host)| host)).collect();
         let only = |set: Option<BTreeSet<String>>| set.filter(|s| s.len() == 1).and_then(|s| s.into_iter().next());
-        if let (GateKind::And, Some(components)) = (of.kind, self.same_on_each(&of.inputs)) {
+        if let (GateKind::And, Some(components)) = (definition.kind, self.same_on_each(&definition.inputs)) {
             let components = words::list(texts, &components, 4);
             return texts.get("page-tree-nowhere", &[("components", components), ("total", total)]);
         }
-        match (of.kind, only(components), only(hosts)) {
+        match (definition.kind, only(components), only(hosts)) {
             (GateKind::And, Some(component), _) => {
                 texts.get("page-tree-all-of", &[("component", component), ("total", total)])
             }
@@ -233,7 +231,7 @@ impl ShapeBuilder<'_> {
             (GateKind::And, ..) => texts.get("page-tree-all", &[("total", total)]),
             (GateKind::Or, ..) => texts.get("page-tree-any", &[("total", total)]),
             (GateKind::AtLeast(k), ..) => texts.get("page-tree-some", &[("total", total), ("k", k.to_string())]),
-            _ => of.name.clone(),
+            _ => definition.name.clone(),
         }
     }
 
@@ -241,9 +239,9 @@ impl ShapeBuilder<'_> {
     fn same_on_each(&self, inputs: &[Input]) -> Option<Vec<String>> {
         let set = |input: &Input| -> Option<BTreeSet<String>> {
             let Input::Gate(gate) = input else { return None };
-            let of = &self.of.tree.gates[gate.0];
-            let found = of.inputs.iter().map(|i| self.component_down(*i).map(|(component, _)| component));
-            (of.kind == GateKind::Or).then(|| found.collect()).flatten()
+            let definition = &self.of.tree.gates[gate.0];
+            let found = definition.inputs.iter().map(|i| self.component_down(*i).map(|(component, _)| component));
+            (definition.kind == GateKind::Or).then(|| found.collect()).flatten()
         };
         let first = set(inputs.first()?)?;
         inputs.iter().all(|i| set(i).as_ref() == Some(&first)).then(|| first.into_iter().collect())
@@ -251,12 +249,12 @@ impl ShapeBuilder<'_> {
 
     /// The host, if the gate means that it is lost for any reason.
     fn host_down(&self, gate: GateId) -> Option<String> {
-        let of = &self.of.tree.gates[gate.0];
-        let [Input::Event(first), rest @ ..] = of.inputs.as_slice() else { return None };
+        let definition = &self.of.tree.gates[gate.0];
+        let [Input::Event(first), rest @ ..] = definition.inputs.as_slice() else { return None };
         let Loss::Host(host) = &self.of.losses[first.0] else { return None };
         let is_cause = |loss: &Loss| matches!(loss, Loss::Domain { .. } | Loss::Cut { .. });
         let cause = |i: &Input| matches!(i, Input::Event(e) if is_cause(&self.of.losses[e.0]));
-        (of.kind == GateKind::Or && rest.iter().all(cause)).then(|| host.to_string())
+        (definition.kind == GateKind::Or && rest.iter().all(cause)).then(|| host.to_string())
     }
 
     /// The component and its host, if the input means that the component is down for any reason.
@@ -264,14 +262,14 @@ impl ShapeBuilder<'_> {
         let event = match input {
             Input::Event(event) => event,
             Input::Gate(gate) => {
-                let of = &self.of.tree.gates[gate.0];
-                let [Input::Event(own), host] = of.inputs.as_slice() else { return None };
+                let definition = &self.of.tree.gates[gate.0];
+                let [Input::Event(own), host] = definition.inputs.as_slice() else { return None };
                 let is_host = match host {
                     Input::Event(e) => matches!(self.of.losses[e.0], Loss::Host(_)),
                     Input::Gate(g) => self.host_down(*g).is_some(),
                     Input::Constant(_) => true,
                 };
-                if of.kind != GateKind::Or || !is_host {
+                if definition.kind != GateKind::Or || !is_host {
                     return None;
                 }
                 *own
@@ -286,12 +284,12 @@ impl ShapeBuilder<'_> {
 }
 
 fn events_below(tree: &FaultTree, gate: GateId) -> HashSet<EventId> {
-    let (mut events, mut gates, mut open) = (HashSet::new(), HashSet::from([gate]), vec![gate]);
-    while let Some(gate) = open.pop() {
+    let (mut events, mut gates, mut pending) = (HashSet::new(), HashSet::from([gate]), vec![gate]);
+    while let Some(gate) = pending.pop() {
         for input in &tree.gates[gate.0].inputs {
             match input {
                 Input::Event(event) => _ = events.insert(*event),
-                Input::Gate(next) if gates.insert(*next) => open.push(*next),
+                Input::Gate(next) if gates.insert(*next) => pending.push(*next),
                 _ => {}
             }
         }
@@ -308,7 +306,7 @@ fn number_transfers(node: &Node, numbers: &mut HashMap<GateId, usize>) {
     node.inputs.iter().for_each(|n| number_transfers(n, numbers));
 }
 
-/// "A: at least 2 of 3 (B; C: any of 2 (D; E))".
+/// Describes a subtree as text, such as "A: ≥ 2/3 (B; C: OR (D; E); F)".
 fn describe(node: &Node) -> String {
     let Symbol::Gate { kind, of, .. } = node.sign else { return node.label.clone() };
     let inputs: Vec<String> = node.inputs.iter().map(describe).collect();
@@ -316,12 +314,12 @@ fn describe(node: &Node) -> String {
 }
 
 /// The label of a gate's symbol. As in the standard, it is not translated.
-pub fn gate_word(kind: GateKind, of: usize) -> String {
+pub fn gate_word(kind: GateKind, input_count: usize) -> String {
     match kind {
         GateKind::And => "AND".to_owned(),
         GateKind::Or => "OR".to_owned(),
-        GateKind::AtLeast(k) => format!("≥ {k}/{of}"),
-        GateKind::Cardinality { min, max } => format!("{min}–{max}/{of}"),
+        GateKind::AtLeast(k) => format!("≥ {k}/{input_count}"),
+        GateKind::Cardinality { min, max } => format!("{min}–{max}/{input_count}"),
         other => other.word().to_uppercase(),
     }
 }

@@ -56,32 +56,34 @@ pub enum HostPurpose {
     Snapshots,
 }
 
-/// The host for a piece of work.
-pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: HostPurpose) -> Result<Link, Error> {
-    if work == HostPurpose::Files {
-        let makers = file_backup_hosts(cluster)?;
-        let hosts = comma_separated(makers.iter());
-        let reached = makers.iter().find_map(|maker| fleet.links.get(maker));
+/// Selects a connected host for this purpose.
+pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, purpose: HostPurpose) -> Result<Link, Error> {
+    if purpose == HostPurpose::Files {
+        let candidates = file_backup_hosts(cluster)?;
+        let hosts = comma_separated(candidates.iter());
+        let reached = candidates.iter().find_map(|host| fleet.links.get(host));
         return reached
             .cloned()
             .ok_or_else(|| fleet.explain(Note::new("files-hosts-down").with("hosts", hosts)).into());
     }
-    let masters = components::backup_control_plane_nodes(cluster);
-    let makers = match work {
+    let control_plane_nodes = components::backup_control_plane_nodes(cluster);
+    let candidates = match purpose {
         HostPurpose::Reading => target_readers(cluster)?,
-        HostPurpose::Snapshots if !masters.is_empty() => masters.iter().map(|host| host.name.clone()).collect(),
+        HostPurpose::Snapshots if !control_plane_nodes.is_empty() => {
+            control_plane_nodes.iter().map(|host| host.name.clone()).collect()
+        }
         _ => backup_hosts(cluster)?,
     };
-    let absent = |fleet: &Fleet| Error::from(no_backup_host_error(cluster, &makers, fleet));
-    if matches!(work, HostPurpose::Reading | HostPurpose::Snapshots) {
-        return makers.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| absent(fleet));
+    let no_host_error = |fleet: &Fleet| Error::from(no_backup_host_error(cluster, &candidates, fleet));
+    if matches!(purpose, HostPurpose::Reading | HostPurpose::Snapshots) {
+        return candidates.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| no_host_error(fleet));
     }
-    let answers = fleet.call_all(QUERY_TIMEOUT, |h| makers.contains(h).then(call::backup_candidate)).await;
-    let mut seen = BTreeMap::new();
+    let answers = fleet.call_all(QUERY_TIMEOUT, |h| candidates.contains(h).then(call::backup_candidate)).await;
+    let mut states = BTreeMap::new();
     for (host, answer) in answers {
         match answer {
-            Ok(maker) => {
-                seen.insert(host.to_string(), maker);
+            Ok(candidate) => {
+                states.insert(host.to_string(), candidate);
             }
             // For example, backups are not deployed there yet, or a file is damaged. Unlike a disconnect, this is
             // reported.
@@ -89,45 +91,47 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: HostPurpose) -
             _ => {}
         }
     }
-    let names: Vec<String> = makers.iter().map(ToString::to_string).collect();
-    let served = select_host(&names, &seen);
-    let any_member = cluster.database.as_ref().is_some_and(|d| d.mode.is_multi_primary());
-    let chosen = match work {
-        HostPurpose::Writing => writable_host(&names, &seen).or_else(|| served.clone().filter(|_| any_member)),
-        _ => served.clone(),
+    let names: Vec<String> = candidates.iter().map(ToString::to_string).collect();
+    let selected = select_host(&names, &states);
+    let is_multi_primary = cluster.database.as_ref().is_some_and(|d| d.mode.is_multi_primary());
+    let chosen = match purpose {
+        HostPurpose::Writing => {
+            writable_host(&names, &states).or_else(|| selected.clone().filter(|_| is_multi_primary))
+        }
+        _ => selected.clone(),
     };
-    match (chosen.and_then(|c| fleet.links.get(&HostName(c))), served) {
+    match (chosen.and_then(|c| fleet.links.get(&HostName(c))), selected) {
         (Some(link), _) => Ok(link.clone()),
         // A replica accepts no writes, and the primary cannot read the backups.
-        (None, Some(host)) if work == HostPurpose::Writing => {
+        (None, Some(host)) if purpose == HostPurpose::Writing => {
             Err(Note::new(code::BACKUP_LOAD_ELSEWHERE).with("host", host).into())
         }
-        _ => Err(absent(fleet)),
+        _ => Err(no_host_error(fleet)),
     }
 }
 
 /// The error when no backup host is usable: either all are down, or the reachable ones do not serve.
-fn no_backup_host_error(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -> Note {
-    let down: Vec<_> = makers.iter().filter_map(|m| Some((m, fleet.absent.get(m)?))).collect();
-    let Some((_, error)) = down.first().filter(|_| down.len() == makers.len()) else {
-        let silent = comma_separated(makers.iter().filter(|m| !fleet.absent.contains_key(*m)));
-        return Note::new("backup-none-serves").with("hosts", silent);
+fn no_backup_host_error(cluster: &Cluster, candidates: &[HostName], fleet: &Fleet) -> Note {
+    let down: Vec<_> = candidates.iter().filter_map(|m| Some((m, fleet.absent.get(m)?))).collect();
+    let Some((_, error)) = down.first().filter(|_| down.len() == candidates.len()) else {
+        let not_serving = comma_separated(candidates.iter().filter(|m| !fleet.absent.contains_key(*m)));
+        return Note::new("backup-none-serves").with("hosts", not_serving);
     };
     let hosts = comma_separated(down.iter().map(|(h, _)| *h));
     components::backup_hosts_unreachable_error(cluster, &hosts).with_note("error", error)
 }
 
 /// The host that clients write to, if it reaches the backups.
-fn writable_host(names: &[String], seen: &BTreeMap<String, BackupCandidate>) -> Option<String> {
-    names.iter().find(|n| seen.get(*n).is_some_and(|s| s.serves && s.writes)).cloned()
+fn writable_host(names: &[String], states: &BTreeMap<String, BackupCandidate>) -> Option<String> {
+    names.iter().find(|n| states.get(*n).is_some_and(|s| s.serves && s.writes)).cloned()
 }
 
-/// Sends a long-running request to one host. Meanwhile, `seen` receives the stage, the bytes so far and the estimated
-/// total.
+/// Sends a long-running request to one host. Meanwhile, `on_progress` receives the stage, the bytes so far and the
+/// estimated total.
 pub async fn request_with_progress(
     link: &Link,
     request: BackupRequest,
-    seen: impl Fn(&str, u64, Option<u64>),
+    on_progress: impl Fn(&str, u64, Option<u64>),
 ) -> Result<BackupReply, Error> {
     let work = link.call(call::backup(request), WORK_TIMEOUT);
     tokio::pin!(work);
@@ -140,7 +144,7 @@ pub async fn request_with_progress(
                 pause = PROGRESS_INTERVAL.min(pause * 2);
                 let progress = link.call(call::backup(BackupRequest::Progress), QUERY_TIMEOUT).await;
                 if let Ok(BackupReply::Progress { stage, bytes, total }) = progress {
-                    seen(&stage, bytes, total);
+                    on_progress(&stage, bytes, total);
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! The state of the database servers, and orders to the agents of a replicated database.
+//! The state of the database servers, and commands to the agents of a replicated database.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -72,7 +72,7 @@ pub async fn verify_members(cluster: &Cluster, fleet: &Fleet) -> BTreeMap<HostNa
     members.into_iter().map(verification).collect()
 }
 
-/// The facts of the database hosts with the answer to a query for their position, and the reason for each host that did not answer.
+/// Queries each database host for its position. Returns the facts, and the error for each host that did not answer.
 /// Neither the servers nor etcd need to run.
 pub async fn positions(
     cluster: &Cluster,
@@ -120,20 +120,21 @@ pub(crate) async fn lost_links(cluster: &Cluster, fleet: &Fleet) -> Vec<HostName
 /// The primary and the host that it can hand over to, also right after another switchover.
 pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Result<(HostName, HostName), Note> {
     crate::actions::pause::require_failover(cluster, fleet).await?;
-    let maintained = maintenance_list::peek(fleet).await;
-    let lost = lost_links(cluster, fleet).await;
+    let in_maintenance = maintenance_list::peek(fleet).await;
+    let hosts_without_link = lost_links(cluster, fleet).await;
     let begun = Instant::now();
     loop {
-        let asked = Instant::now();
+        let queried_at = Instant::now();
         let (replies, failures) = statuses(cluster, fleet).await;
-        let late: Vec<&HostName> = failures
+        let timed_out: Vec<&HostName> = failures
             .keys()
-            .filter(|host| asked.elapsed() >= LATE_THRESHOLD && fleet.links.contains_key(*host))
+            .filter(|host| queried_at.elapsed() >= LATE_THRESHOLD && fleet.links.contains_key(*host))
             .collect();
-        let replicas = Replicas::new(cluster, &replies).with_maintenance(&maintained).with_lost_links(&lost);
+        let replicas =
+            Replicas::new(cluster, &replies).with_maintenance(&in_maintenance).with_lost_links(&hosts_without_link);
         match replicas.switchover(to) {
             Err(refusal) if replicas.is_transient_refusal(&refusal) && begun.elapsed() < REPLICA_SETTLE_TIMEOUT => {}
-            Err(refusal) if replicas.awaits_agent(&refusal, &late) && begun.elapsed() < SLOW_AGENT_TIMEOUT => {}
+            Err(refusal) if replicas.awaits_agent(&refusal, &timed_out) && begun.elapsed() < SLOW_AGENT_TIMEOUT => {}
             decided => return decided,
         }
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -161,10 +162,10 @@ pub(crate) async fn primary_lacks_sync_replica(cluster: &Cluster, fleet: &Fleet)
         && statuses(cluster, fleet).await.0.values().any(|s| has_sync_replica(s) == Some(false))
 }
 
-/// Sends an order to one host's agent. Returns when the order is accepted, not when it is complete.
-pub async fn send_command(fleet: &Fleet, host: &HostName, ask: AgentRequest) -> Result<(), Note> {
+/// Sends a command to one host's agent. Returns when the command is accepted, not when it is complete.
+pub async fn send_command(fleet: &Fleet, host: &HostName, request: AgentRequest) -> Result<(), Note> {
     let link = fleet.links.get(host).ok_or_else(|| Note::new("db-host-silent").with("host", host))?;
-    link.call(call::database_order(ask), AGENT_TIMEOUT).await
+    link.call(call::database_order(request), AGENT_TIMEOUT).await
 }
 
 /// If this host is the synchronous replica, moves that role to another replica, provided that there is one.

@@ -26,7 +26,7 @@ pub async fn destroy(
     delete_data: bool,
 ) -> Result<UninstallResults, Error> {
     let fleet_facts = facts::collect(cluster, fleet, Duration::from_secs(30), |_| vec![]).await;
-    let ours: Vec<HostName> = fleet_facts
+    let cluster_hosts: Vec<HostName> = fleet_facts
         .facts
         .iter()
         .filter(|(_, f)| {
@@ -55,10 +55,11 @@ pub async fn destroy(
     }
     fence(&fleet.links, &granted_by, token).await;
     let renewer = Renewer::start(fleet.links.clone(), state_hosts, token);
-    let withdraw =
-        |host: &HostName| ours.contains(host).then(|| call::withdraw(token, cluster.name.clone(), delete_data));
-    let withdrawn = fleet.call_all(UNINSTALL_TIMEOUT, withdraw).await;
+    let uninstall = |host: &HostName| {
+        cluster_hosts.contains(host).then(|| call::withdraw(token, cluster.name.clone(), delete_data))
+    };
+    let results = fleet.call_all(UNINSTALL_TIMEOUT, uninstall).await;
     drop(renewer);
     release(&fleet.links, token).await;
-    Ok(withdrawn)
+    Ok(results)
 }

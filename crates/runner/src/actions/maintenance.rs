@@ -28,7 +28,7 @@ pub async fn require_stoppable(cluster: &Cluster, hosts: &[HostName], fleet: &mu
     check_stop(cluster, hosts, fleet).await.map_err(|refusal| refusal.note.into())
 }
 
-/// Like [`require_stoppable`], for a time at which `others` are in maintenance.
+/// Like [`require_stoppable`], assuming that `others` are in maintenance.
 pub async fn require_stoppable_with(
     cluster: &Cluster,
     hosts: &[HostName],
@@ -51,11 +51,11 @@ async fn check_stop_with(
     fleet: &mut Fleet,
 ) -> Result<(), Box<Refusal>> {
     others.retain(|other| !hosts.contains(other) && cluster.host(other).is_some());
-    let judge = |seen: ClusterReports<'_>| {
+    let check = |seen: ClusterReports<'_>| {
         check_no_restore(seen, &[hosts, &others].concat()).map_err(Refusal::busy)?;
         outage::check(seen, hosts, &others)
     };
-    removal::confirmed_verdict(cluster, fleet, judge).await.map_err(|mut refusal| {
+    removal::confirmed_verdict(cluster, fleet, check).await.map_err(|mut refusal| {
         if !others.is_empty() {
             let note = Note::new("stop-loses-beside").with("others", comma_separated(&others));
             refusal.note = note.with_note("why", &refusal.note);
@@ -83,7 +83,7 @@ pub(crate) fn stoppable_hosts(listed: Vec<MaintenanceEntry>) -> Vec<HostName> {
     listed.into_iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect()
 }
 
-/// Has each component move its workloads off the reachable ones of these hosts, one host at a time.
+/// Moves each component's workloads off these hosts, one host at a time. Unreachable hosts are skipped.
 pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
     for component in components::all() {
         let drained = component.disruption().drains(cluster, hosts);
@@ -98,8 +98,8 @@ pub async fn drain(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
             continue;
         }
         for (link, work) in drained.into_iter().filter_map(|(host, work)| Some((fleet.links.get(&host)?, work))) {
-            let asked = link.call(call::drain(work), removal::DRAIN_TIMEOUT).await;
-            asked.map_err(|note| Error::AtHost { host: link.host.clone(), note })?;
+            let result = link.call(call::drain(work), removal::DRAIN_TIMEOUT).await;
+            result.map_err(|note| Error::AtHost { host: link.host.clone(), note })?;
         }
     }
     Ok(())
@@ -142,38 +142,39 @@ pub async fn wait_for_handover(
     accepted: &Outage,
     limit: Duration,
 ) -> ActiveRoles {
-    let theirs = |led: &ActiveRoles| {
-        let mut theirs = led.clone();
-        theirs.values_mut().for_each(|roles| roles.retain(|role| !accepted.strands(cluster, role)));
-        theirs.retain(|host, roles| hosts.contains(host) && !roles.is_empty());
-        theirs
+    let to_hand_over = |roles_by_host: &ActiveRoles| {
+        let mut own_roles = roles_by_host.clone();
+        own_roles.values_mut().for_each(|roles| roles.retain(|role| !accepted.strands(cluster, role)));
+        own_roles.retain(|host, roles| hosts.contains(host) && !roles.is_empty());
+        own_roles
     };
-    let all = |led: &ActiveRoles| led.values().flatten().cloned().collect::<BTreeSet<String>>();
-    let wanted = all(&theirs(before));
+    let all = |roles_by_host: &ActiveRoles| roles_by_host.values().flatten().cloned().collect::<BTreeSet<String>>();
+    let wanted = all(&to_hand_over(before));
     let begun = Instant::now();
     loop {
         let now = active_roles(cluster, fleet).await;
-        let left = theirs(&now);
-        let moved = left.is_empty() && all(&now).is_superset(&wanted);
+        let remaining = to_hand_over(&now);
+        let moved = remaining.is_empty() && all(&now).is_superset(&wanted);
         if begun.elapsed() >= limit
             || (moved
                 && (begun.elapsed() >= SYNC_HANDOVER_TIMEOUT || has_no_pending_handover(cluster, fleet, hosts).await))
         {
-            return left;
+            return remaining;
         }
         tokio::time::sleep(POLL_INTERVAL).await;
-        resend_list(fleet, &left).await;
+        resend_list(fleet, &remaining).await;
     }
 }
 
 /// Sends the maintenance list again to the hosts that still have roles. A host hands its roles over when it receives
 /// the list, but a role may have been moving to it just then, or may have found no successor.
-async fn resend_list(fleet: &mut Fleet, left: &ActiveRoles) {
-    if left.is_empty() {
+async fn resend_list(fleet: &mut Fleet, remaining: &ActiveRoles) {
+    if remaining.is_empty() {
         return;
     }
     let list = latest(fleet).await;
-    let request = |me: &HostName| left.contains_key(me).then(|| call::maintenance(me.to_string(), list.clone()));
+    let request =
+        |host: &HostName| remaining.contains_key(host).then(|| call::maintenance(host.to_string(), list.clone()));
     fleet.call_all(REQUEST_TIMEOUT, request).await;
 }
 
@@ -183,11 +184,11 @@ async fn has_no_pending_handover(cluster: &Cluster, fleet: &mut Fleet, hosts: &[
     if database::primary_lacks_sync_replica(cluster, fleet).await {
         return false;
     }
-    let asked = |name: &HostName| {
+    let request = |name: &HostName| {
         let host = cluster.host(name).filter(|_| hosts.contains(name))?;
         Some(call::probe(probes(cluster, host)))
     };
-    let mut reports = fleet.call_all(REQUEST_TIMEOUT, asked).await.into_values().flatten().flatten();
+    let mut reports = fleet.call_all(REQUEST_TIMEOUT, request).await.into_values().flatten().flatten();
     !reports.any(|r| r.readings.contains_key(RELIEVABLE))
 }
 
@@ -198,16 +199,16 @@ pub fn platform_vips(cluster: &Cluster) -> impl Iterator<Item = IpAddr> {
 
 /// The current active roles of each host. Hosts without any are omitted.
 pub async fn active_roles(cluster: &Cluster, fleet: &mut Fleet) -> ActiveRoles {
-    let asked = |name: &HostName| {
-        let told = |probe: &wire::Probe| match probe.kind {
-            ProbeKind::Holds { address } if platform_vips(cluster).any(|theirs| theirs == address) => false,
+    let request = |name: &HostName| {
+        let reports_roles = |probe: &wire::Probe| match probe.kind {
+            ProbeKind::Holds { address } if platform_vips(cluster).any(|vip| vip == address) => false,
             _ => probe.kind.reports_roles(),
         };
-        Some(call::probe(probes(cluster, cluster.host(name)?).into_iter().filter(told).collect()))
+        Some(call::probe(probes(cluster, cluster.host(name)?).into_iter().filter(reports_roles).collect()))
     };
-    let answers = fleet.call_all(REQUEST_TIMEOUT, asked).await;
-    let told = successes(answers).into_iter().map(|(host, reports)| (host, leads(&reports)));
-    told.filter(|(_, led)| !led.is_empty()).collect()
+    let answers = fleet.call_all(REQUEST_TIMEOUT, request).await;
+    let by_host = successes(answers).into_iter().map(|(host, reports)| (host, leads(&reports)));
+    by_host.filter(|(_, roles)| !roles.is_empty()).collect()
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Operations on the hosts that are not steps of a plan, one module per subject.
 //!
-//! They neither ask the operator nor decide the order of a workflow. The module of the same name in `ops` does that.
+//! They neither prompt the operator nor decide the order of a workflow. The module of the same name in `ops` does that.
 
 pub mod backup;
 pub mod database;

@@ -32,7 +32,8 @@ pub(crate) async fn check_plan(plan: &Plan, fleet: &Fleet, facts: &BTreeMap<Host
     let Some(applied) = applied else { return Ok(()) };
     let rules = components::capabilities(&applied);
     let changes = |(component, _): (&str, &HostName)| plan.steps.iter().any(|step| step.component == component);
-    let is_affected =
-        rules.iter().any(|(of, rule)| *of == Capability::Database && rule.leaves().into_iter().any(changes));
+    let is_affected = rules
+        .iter()
+        .any(|(capability, rule)| *capability == Capability::Database && rule.leaves().into_iter().any(changes));
     if is_affected { require_failover(&applied, fleet).await } else { Ok(()) }
 }

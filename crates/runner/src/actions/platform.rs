@@ -37,7 +37,7 @@ pub async fn impairments(cluster: &Cluster, fleet: &Fleet) -> Vec<inspection::Im
         .collect()
 }
 
-/// Refuses to stop hosts if a capability would be left to hosts that fail one of the components' checks.
+/// Refuses to stop hosts if a capability would then depend on hosts that fail one of the components' checks.
 pub async fn stop_refusal(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Option<Note> {
     let impairments = impairments(cluster, fleet).await;
     let in_maintenance = maintenance::stoppable_hosts(maintenance::entries(fleet).await);
@@ -59,10 +59,10 @@ async fn platform_checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
     let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
     let mut checks = inspection::checks(view);
     if inspection::is_installed(view)
-        && let Some((Regions { login_host: through, .. }, listed)) = Regions::read(cluster, fleet).await
-        && let Some(listed) = listed.transpose()
+        && let Some((Regions { login_host, .. }, rows)) = Regions::read(cluster, fleet).await
+        && let Some(rows) = rows.transpose()
     {
-        checks.extend(region::check(cluster, &through, listed.as_ref()));
+        checks.extend(region::check(cluster, &login_host, rows.as_ref()));
     }
     checks
 }
@@ -77,10 +77,11 @@ pub struct Regions {
 impl Regions {
     async fn read(cluster: &Cluster, fleet: &mut Fleet) -> Option<(Self, Result<Option<Rows>, Note>)> {
         let listing = region::listing(cluster, &stored_secrets(fleet).await.ok()?.passwords)?;
-        let through = cluster.with_role(Role::Control).into_iter().find(|host| fleet.links.contains_key(&host.name))?;
-        let regions = Self { login_host: through.name.clone(), server: listing.server.clone() };
-        let listed = regions.query(fleet, listing).await;
-        Some((regions, listed))
+        let control_host =
+            cluster.with_role(Role::Control).into_iter().find(|host| fleet.links.contains_key(&host.name))?;
+        let regions = Self { login_host: control_host.name.clone(), server: listing.server.clone() };
+        let rows = regions.query(fleet, listing).await;
+        Some((regions, rows))
     }
 
     /// The region addresses that point to a single host.
@@ -88,17 +89,17 @@ impl Regions {
         cluster: &Cluster,
         fleet: &mut Fleet,
     ) -> Result<(Self, Vec<SingleHostRegion>), Error> {
-        let none = || Note::new("region-none");
-        let (regions, listed) = Self::read(cluster, fleet).await.ok_or_else(none)?;
-        Ok((regions, region::single_host_regions(cluster, &listed?.ok_or_else(none)?)))
+        let no_region_error = || Note::new("region-none");
+        let (regions, rows) = Self::read(cluster, fleet).await.ok_or_else(no_region_error)?;
+        Ok((regions, region::single_host_regions(cluster, &rows?.ok_or_else(no_region_error)?)))
     }
 
-    /// Points one such address at the cluster's endpoints.
-    pub async fn update(&self, fleet: &mut Fleet, tied: &SingleHostRegion) -> Result<(), Error> {
-        match self.query(fleet, tied.update(self.server.clone())).await? {
+    /// Points a region address that is bound to a single host at the cluster's endpoints.
+    pub async fn update(&self, fleet: &mut Fleet, address: &SingleHostRegion) -> Result<(), Error> {
+        match self.query(fleet, address.update(self.server.clone())).await? {
             Some(Rows { changed: 1.., .. }) => Ok(()),
             _ => {
-                let mut note = tied.note("region-changed");
+                let mut note = address.note("region-changed");
                 note.args.remove("lines");
                 Err(note.into())
             }

@@ -1,7 +1,7 @@
 //! Prepares hosts for their new names and addresses, after which an ordinary run can start them.
 //!
-//! The new file is committed first, together with the hosts' former identities. They stay in the cluster state until the
-//! steps are done, so any machine can repeat the steps, and other runs are refused meanwhile.
+//! The new file is committed first, together with the hosts' former identities. These stay in the cluster state until
+//! the steps are done, so any machine can repeat the steps, and other runs are refused meanwhile.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -109,12 +109,12 @@ pub async fn prepare(
 
     let journal = Arc::new(Journal::begin(&options.directory, OffsetDateTime::now_utc())?);
     journal.save_document("plan.json", &plan)?;
-    let held =
+    let lock_guard =
         RunLockGuard::take(&options.cluster, &fleet, &seen.facts, options.holder.clone(), journal.run.clone()).await?;
-    Ok(Some(Relocation { options, fleet, seen, state, before, journal, lock: held, plan }))
+    Ok(Some(Relocation { options, fleet, seen, state, before, journal, lock: lock_guard, plan }))
 }
 
-/// The applied cluster, if it can begin to move to `after`.
+/// Returns the applied cluster, unless the move to `after` is refused.
 fn new_move(stored: &ClusterState, after: &Cluster) -> Result<Cluster, Note> {
     if !stored.moves.is_empty() {
         return Err(Note::new("relocation-other-file").with("hosts", names(&stored.moves)));
@@ -187,8 +187,8 @@ impl Relocation {
     /// Commits the file, executes the steps and releases the lock. Returns the steps that were not done.
     pub async fn execute(self) -> Result<BTreeMap<String, StepOutcome>, Error> {
         let postponed = self.postponed();
-        let Self { options, mut fleet, seen, mut state, before, journal, lock: held, plan } = self;
-        let (token, state_hosts) = (held.token, state_hosts(&options.cluster));
+        let Self { options, mut fleet, seen, mut state, before, journal, lock: lock_guard, plan } = self;
+        let (token, state_hosts) = (lock_guard.token, state_hosts(&options.cluster));
         let run = Arc::new(Run {
             cluster: options.cluster.clone(),
             links: fleet.links.clone(),
@@ -196,7 +196,7 @@ impl Relocation {
             secrets: state.secrets.clone(),
             token,
             journal,
-            renewer: held.into_renewer(),
+            renewer: lock_guard.into_renewer(),
             hold: options.hold.clone(),
             events: options.events.clone(),
             stop: options.stop.clone(),
@@ -212,14 +212,14 @@ impl Relocation {
                 .await;
             }
             commit(&options, &mut fleet, &seen, &state, None, &state_hosts, token).await?;
-            let mut open = execute(Arc::clone(&run), &plan).await;
-            open.retain(|_, outcome| !matches!(outcome, StepOutcome::Done { .. }));
-            if open.is_empty() {
+            let mut incomplete = execute(Arc::clone(&run), &plan).await;
+            incomplete.retain(|_, outcome| !matches!(outcome, StepOutcome::Done { .. }));
+            if incomplete.is_empty() {
                 end_maintenance(&mut fleet, &state.moves, &postponed).await?;
                 state.moves = postponed;
                 facts::store(&mut fleet, &state_hosts, token, &state).await?;
             }
-            Ok(open)
+            Ok(incomplete)
         }
         .await;
         drop(run);
@@ -228,7 +228,8 @@ impl Relocation {
     }
 }
 
-/// Moves the database's roles off these hosts. Without that, stopping them causes a failover, which loses no write either.
+/// Moves the database's roles off these hosts. If that fails, stopping them causes a failover, which also loses no
+/// write.
 async fn hand_over(options: &ApplyOptions, before: &Cluster, fleet: &Fleet, hosts: &[HostName]) {
     let removal =
         Removal { before, after: &options.cluster, hosts, lost: false, distrusted: false, delete_data: false };

@@ -68,12 +68,12 @@ pub async fn check_feasible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<
     for host in unreachable.into_iter().filter_map(|host| before.host(host)) {
         require_down_for_peers(before, host, fleet).await?;
     }
-    let stays = components::capabilities(after);
-    let gone = |(capability, _): &(_, _)| !stays.iter().any(|(stays, _)| stays == capability);
-    if let Some((capability, _)) = components::capabilities(before).into_iter().find(gone) {
+    let remaining = components::capabilities(after);
+    let is_removed = |(capability, _): &(_, _)| !remaining.iter().any(|(kept, _)| kept == capability);
+    if let Some((capability, _)) = components::capabilities(before).into_iter().find(is_removed) {
         return Err(Note::new("remove-last").with("capability", capability.id()).into());
     }
-    // The run that follows would refuse it too, when the hosts are gone.
+    // Otherwise the run that follows would refuse the change, after the hosts are already removed.
     if let Some(note) =
         components::all().iter().find_map(|component| component.preflight().change_refusal(before, after))
     {
@@ -95,7 +95,7 @@ pub async fn check_no_outage(removal: &Removal<'_>, fleet: &mut Fleet) -> Result
 
 /// Like [`check_no_outage`], and also refuses while a successor is unhealthy.
 pub async fn check_successors(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
-    let judge = |seen: ClusterReports<'_>| {
+    let check = |seen: ClusterReports<'_>| {
         check_successors_joined(seen, removal.hosts).and_then(|()| guard::check_shrink(seen, removal.after))
     };
     let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SUCCESSOR_TIMEOUT));
@@ -104,7 +104,7 @@ pub async fn check_successors(removal: &Removal<'_>, fleet: &mut Fleet) -> Resul
     loop {
         let seen = reports(removal.before, fleet).await;
         let verdict =
-            judge(ClusterReports { cluster: removal.before, reports: &seen, absent: &fleet.absent, moving: None });
+            check(ClusterReports { cluster: removal.before, reports: &seen, absent: &fleet.absent, moving: None });
         let is_slow = slow_hosts.observe(begun.elapsed(), &seen).is_some() && fleet.absent.is_empty();
         match verdict {
             Err(_) if is_first || is_slow => tokio::time::sleep(SLOW_ROUND_INTERVAL).await,
@@ -114,9 +114,13 @@ pub async fn check_successors(removal: &Removal<'_>, fleet: &mut Fleet) -> Resul
     }
 }
 
-/// Refuses to shrink a database of several servers to one, which would not serve by itself.
-pub fn refuse_single_database_member(before: &Cluster, stay: usize) -> Result<(), Note> {
-    if before.database_members().len() > 1 && stay == 1 { Err(Note::new("remove-to-single")) } else { Ok(()) }
+/// Refuses to shrink a database of several servers to one server, which could not serve alone.
+pub fn refuse_single_database_member(before: &Cluster, remaining_members: usize) -> Result<(), Note> {
+    if before.database_members().len() > 1 && remaining_members == 1 {
+        Err(Note::new("remove-to-single"))
+    } else {
+        Ok(())
+    }
 }
 
 /// Refuses if another host can still reach the lost host's services. A failed login from this machine is no proof.
@@ -126,7 +130,7 @@ async fn require_down_for_peers(cluster: &Cluster, lost: &Host, fleet: &mut Flee
     if probes.is_empty() {
         return Ok(());
     }
-    let (mut failure, mut witnessed) = (None, false);
+    let (mut failure, mut is_confirmed) = (None, false);
     for (witness, answer) in fleet.call_all(PROBE_TIMEOUT, |_| Some(call::probe(probes.clone()))).await {
         match answer {
             Ok(reports) => {
@@ -134,12 +138,12 @@ async fn require_down_for_peers(cluster: &Cluster, lost: &Host, fleet: &mut Flee
                     let note = Note::new("remove-host-serves").with("host", &lost.name);
                     return Err(note.with("component", component).with("witness", witness));
                 }
-                witnessed = true;
+                is_confirmed = true;
             }
             Err(note) => failure = Some(note),
         }
     }
-    failure.filter(|_| !witnessed).map_or(Ok(()), Err)
+    failure.filter(|_| !is_confirmed).map_or(Ok(()), Err)
 }
 
 /// Refuses if an available capability would be lost when these hosts are powered off.
@@ -161,18 +165,18 @@ pub async fn require_drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mu
     Ok(confirmed_verdict(cluster, fleet, |seen| guard::check_no_restore(seen, hosts)).await?)
 }
 
-/// Probes the cluster until the verdict of `judge` is reliable; see [`Confirmation`].
+/// Probes the cluster until the verdict of `check` is reliable; see [`Confirmation`].
 pub(crate) async fn confirmed_verdict<E>(
     cluster: &Cluster,
     fleet: &mut Fleet,
-    judge: impl Fn(ClusterReports<'_>) -> Result<(), E>,
+    check: impl Fn(ClusterReports<'_>) -> Result<(), E>,
 ) -> Result<(), E> {
     let (begun, mut confirmation) = (Instant::now(), Confirmation::default());
     loop {
-        // A host that misses the deadline counts as down and is not asked again, so it gets as long as a slow probe.
+        // A host that misses the deadline counts as down and is not probed again, so allow time for a slow probe.
         let reports = reports_within(cluster, fleet, CONFIRMATION_TIMEOUT).await;
         let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
-        if let Some(verdict) = confirmation.decide(begun.elapsed(), seen, &judge) {
+        if let Some(verdict) = confirmation.decide(begun.elapsed(), seen, &check) {
             return verdict;
         }
         tokio::time::sleep(SLOW_ROUND_INTERVAL).await;
@@ -194,12 +198,12 @@ pub async fn remove(
     facts: &BTreeMap<HostName, Facts>,
     holder: String,
     stop: &CancellationToken,
-    tell: impl Fn(Note),
+    on_progress: impl Fn(Note),
 ) -> Result<(), Error> {
     let run = crate::unique::name("remove");
-    let held = RunLockGuard::take(removal.before, fleet, facts, holder, run.clone()).await?;
-    let outcome = remove_locked(removal, fleet, facts, (held.token, &run), stop, tell).await;
-    held.release().await;
+    let lock_guard = RunLockGuard::take(removal.before, fleet, facts, holder, run.clone()).await?;
+    let outcome = remove_locked(removal, fleet, facts, (lock_guard.token, &run), stop, on_progress).await;
+    lock_guard.release().await;
     outcome?;
     // Nothing more may be written to the removed hosts.
     fleet.links.retain(|host, _| !removal.hosts.contains(host));
@@ -212,25 +216,25 @@ async fn remove_locked(
     facts: &BTreeMap<HostName, Facts>,
     (token, run): (u64, &str),
     stop: &CancellationToken,
-    tell: impl Fn(Note),
+    on_progress: impl Fn(Note),
 ) -> Result<(), Error> {
-    let stay = state_hosts(removal.after);
+    let remaining_state_hosts = state_hosts(removal.after);
     let Some(mut state) = newest(facts).cloned() else { return Err(fleet.missing_state_error().into()) };
     let names = || removal.hosts.iter().map(HostName::to_string);
     state.leaving = names().collect();
-    facts::store(fleet, &stay, token, &state).await?;
+    facts::store(fleet, &remaining_state_hosts, token, &state).await?;
     for host in removal.hosts {
         if stop.is_cancelled() {
             return Err(Note::new("remove-stopped").with("hosts", names().collect::<Vec<_>>().join(",")).into());
         }
-        tell(Note::new("remove-begins").with("host", host));
+        on_progress(Note::new("remove-begins").with("host", host));
         for step in removal_actions(removal.before, host) {
             match step {
                 RemovalAction::RemoveMember { component, resources } => {
                     remove_member(removal, fleet, host, (token, run), component, resources).await?;
                 }
                 RemovalAction::HandOver => {
-                    hand_over(removal, fleet, host, &tell).await?;
+                    hand_over(removal, fleet, host, &on_progress).await?;
                     database::move_sync_replica(removal.before, fleet, host).await?;
                 }
                 RemovalAction::Withdraw => {
@@ -245,7 +249,7 @@ async fn remove_locked(
     if removal.distrusted {
         external_ca::distrust_hosts(&mut state, removal.before, removal.hosts, removal.lost);
     }
-    facts::store(fleet, &stay, token, &state).await
+    facts::store(fleet, &remaining_state_hosts, token, &state).await
 }
 
 /// Takes the removed hosts off the maintenance list. Otherwise, alerts would wait for hosts that never return.
@@ -260,18 +264,18 @@ pub(crate) async fn hand_over(
     removal: &Removal<'_>,
     fleet: &Fleet,
     host: &HostName,
-    tell: impl Fn(Note),
+    on_progress: impl Fn(Note),
 ) -> Result<(), Error> {
-    let maintained = maintenance_list::peek(fleet).await;
+    let in_maintenance = maintenance_list::peek(fleet).await;
     let (replies, _) = database::statuses(removal.before, fleet).await;
     let lost = database::lost_links(removal.before, fleet).await;
-    let replicas = Replicas::new(removal.before, &replies).with_maintenance(&maintained).with_lost_links(&lost);
-    let heir = replicas.successor(host, removal.hosts)?;
-    let Some(heir) = heir else { return Ok(()) };
-    tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
-    database::send_command(fleet, host, AgentRequest::Switchover { to: Some(heir.to_string()) }).await?;
-    let led = |replies: &BTreeMap<_, _>| Replicas::new(removal.before, replies).primary() == Some(&heir);
-    match database::poll_until(removal.before, fleet, SWITCHOVER_TIMEOUT, led).await {
+    let replicas = Replicas::new(removal.before, &replies).with_maintenance(&in_maintenance).with_lost_links(&lost);
+    let successor = replicas.successor(host, removal.hosts)?;
+    let Some(successor) = successor else { return Ok(()) };
+    on_progress(Note::new("remove-hands-over").with("host", host).with("to", &successor));
+    database::send_command(fleet, host, AgentRequest::Switchover { to: Some(successor.to_string()) }).await?;
+    let is_promoted = |replies: &BTreeMap<_, _>| Replicas::new(removal.before, replies).primary() == Some(&successor);
+    match database::poll_until(removal.before, fleet, SWITCHOVER_TIMEOUT, is_promoted).await {
         Some(_) => Ok(()),
         None => Err(Note::new("remove-no-heir").with("host", host).into()),
     }

@@ -149,7 +149,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn systemd_properties_give_the_state_its_start_and_the_restart_count() {
+    fn systemctl_show_is_parsed_into_state_timestamp_and_restart_count() {
         let times =
             "ActiveEnterTimestamp=Thu 1970-01-01 00:01:00 UTC\nStateChangeTimestamp=Fri 1970-01-02 00:00:00 UTC";
         let (entered, changed) = (Some(60_000), Some(86_400_000));

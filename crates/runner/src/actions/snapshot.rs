@@ -39,15 +39,15 @@ async fn call_snapshot<R>(link: &Link, call: Call<R>, limit: Duration) -> Result
 /// The ID of the component whose snapshots are used. `None` selects the first that supports snapshots.
 pub type ComponentChoice = Option<&'static str>;
 
-fn group(which: ComponentChoice) -> Result<(&'static dyn Component, Snapshots), Note> {
-    let mut meant = components::all().iter().filter(|component| which.is_none_or(|id| component.id() == id));
-    let found = meant.find_map(|component| Some((*component, component.membership().snapshots()?)));
+fn group(choice: ComponentChoice) -> Result<(&'static dyn Component, Snapshots), Note> {
+    let mut candidates = components::all().iter().filter(|component| choice.is_none_or(|id| component.id() == id));
+    let found = candidates.find_map(|component| Some((*component, component.membership().snapshots()?)));
     found.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", "-"))
 }
 
 /// The first member that was reached.
-pub fn member(which: ComponentChoice, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
-    let members = group(which)?.0.hosts(cluster);
+pub fn member(choice: ComponentChoice, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
+    let members = group(choice)?.0.hosts(cluster);
     let reached = members.iter().find_map(|host| fleet.links.get(&host.name)).cloned();
     let names = || comma_separated(members.iter().map(|host| &host.name));
     reached.ok_or_else(|| fleet.explain(Note::new("snapshot-no-member").with("hosts", names())).into())
@@ -69,13 +69,13 @@ pub async fn save(link: &Link, request: SnapshotRequest, to: &mut File, path: &P
 
 async fn download(link: &Link, request: SnapshotRequest, to: &mut File, path: &Path) -> Result<Download, Error> {
     let (bytes, warning) = call_snapshot(link, call::snapshot_load(request), TAKE_TIMEOUT).await?;
-    let mut at = 0;
-    while at < bytes {
-        let data = call_snapshot(link, call::snapshot_read(at), CHUNK_TIMEOUT).await?;
-        let piece = STANDARD.decode(data).ok().filter(|piece| !piece.is_empty());
-        let piece = piece.ok_or_else(|| Note::new("host-answer").with("host", &link.host))?;
-        to.write_all(&piece).map_err(|source| Error::File { what: "cannot write", path: path.into(), source })?;
-        at += piece.len() as u64;
+    let mut offset = 0;
+    while offset < bytes {
+        let data = call_snapshot(link, call::snapshot_read(offset), CHUNK_TIMEOUT).await?;
+        let chunk = STANDARD.decode(data).ok().filter(|chunk| !chunk.is_empty());
+        let chunk = chunk.ok_or_else(|| Note::new("host-answer").with("host", &link.host))?;
+        to.write_all(&chunk).map_err(|source| Error::File { what: "cannot write", path: path.into(), source })?;
+        offset += chunk.len() as u64;
     }
     Ok(Download { bytes, warning })
 }
@@ -93,53 +93,54 @@ pub struct Members {
     pub with_data: Vec<HostName>,
     /// Unreachable members, which may have data.
     pub absent: Vec<HostName>,
-    /// Whether those could form a quorum of their own.
+    /// Whether the unreachable members could form a quorum of their own.
     pub majority_absent: bool,
     /// Unreachable hosts of a component that needs all of its hosts to recover after the restore.
     pub required_but_unreachable: Vec<HostName>,
 }
 
-pub async fn members(which: ComponentChoice, cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
-    let (component, snapshots) = group(which)?;
+pub async fn members(choice: ComponentChoice, cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
+    let (component, snapshots) = group(choice)?;
     let facts = facts::collect(cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await.facts;
     let (with_data, works) = (snapshots.members)(ClusterFacts { cluster, facts: &facts, recover_with: None });
     let members = component.hosts(cluster).into_iter().map(|host| host.name.clone());
     let absent: Vec<_> = members.filter(|host| !facts.contains_key(host)).collect();
     let majority_absent = 2 * absent.len() > component.hosts(cluster).len();
     let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
-    let remembering =
-        components::all().iter().filter(|c| which.is_none() && c.membership().has_stale_state(view).is_some());
-    let hosts = remembering.flat_map(|c| c.hosts(cluster)).map(|host| host.name.clone());
-    let unheard = hosts.filter(|host| !facts.contains_key(host)).collect();
-    Ok(Members { facts, works, with_data, absent, majority_absent, required_but_unreachable: unheard })
+    let with_derived_state =
+        components::all().iter().filter(|c| choice.is_none() && c.membership().has_stale_state(view).is_some());
+    let hosts = with_derived_state.flat_map(|c| c.hosts(cluster)).map(|host| host.name.clone());
+    let unreachable = hosts.filter(|host| !facts.contains_key(host)).collect();
+    Ok(Members { facts, works, with_data, absent, majority_absent, required_but_unreachable: unreachable })
 }
 
 /// The resources to apply on each host, in order.
 pub type Steps = Vec<(HostName, Vec<Resource>)>;
 
 /// Uploads a snapshot to one member, and makes it the only member with data. A run must follow so that the others
-/// rejoin. Safe to repeat after an interruption. `then` is executed under the same lock.
+/// rejoin. Safe to repeat after an interruption. `extra_steps` are executed under the same lock.
 ///
 /// If another component stored state in the group, returns the host with which that run must recover. The state is
 /// rebuilt from all of that component's hosts, so this requires all of them to be reachable.
 pub async fn restore(
-    which: ComponentChoice,
+    choice: ComponentChoice,
     cluster: &Cluster,
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
-    (from, then): (&Path, Steps),
+    (from, extra_steps): (&Path, Steps),
     holder: String,
 ) -> Result<Option<HostName>, Error> {
-    let link = member(which, cluster, fleet)?;
+    let link = member(choice, cluster, fleet)?;
     let run = crate::unique::name("snapshot");
-    let held = RunLockGuard::take(cluster, fleet, facts, holder, run.clone()).await?;
-    let outcome = restore_locked(which, cluster, fleet, &link, (from, then), (held.token, &run)).await;
+    let lock_guard = RunLockGuard::take(cluster, fleet, facts, holder, run.clone()).await?;
+    let outcome = restore_locked(choice, cluster, fleet, &link, (from, extra_steps), (lock_guard.token, &run)).await;
     let _ = call_snapshot(&link, call::snapshot_drop(), CHUNK_TIMEOUT).await;
-    held.release().await;
+    lock_guard.release().await;
     let view = ClusterFacts { cluster, facts, recover_with: None };
-    let all_there = |c: &dyn Component| c.hosts(cluster).iter().all(|host| fleet.links.contains_key(&host.name));
-    let restarts = which.is_none()
-        && components::all().iter().any(|c| c.membership().has_stale_state(view).is_some() && all_there(*c));
+    let is_fully_reachable =
+        |c: &dyn Component| c.hosts(cluster).iter().all(|host| fleet.links.contains_key(&host.name));
+    let restarts = choice.is_none()
+        && components::all().iter().any(|c| c.membership().has_stale_state(view).is_some() && is_fully_reachable(*c));
     if outcome.is_ok() && restarts {
         wait_while_state_is_stale(cluster, fleet).await;
     }
@@ -147,17 +148,17 @@ pub async fn restore(
 }
 
 async fn restore_locked(
-    which: ComponentChoice,
+    choice: ComponentChoice,
     cluster: &Cluster,
     fleet: &Fleet,
     link: &Link,
-    (from, then): (&Path, Steps),
+    (from, extra_steps): (&Path, Steps),
     (token, run): (u64, &str),
 ) -> Result<(), Error> {
     let snapshot = upload(link, from).await?;
-    let (component, snapshots) = group(which)?;
+    let (component, snapshots) = group(choice)?;
     for (step, (host, resources)) in
-        (snapshots.restore)(cluster, &link.host, &snapshot).into_iter().chain(then).enumerate()
+        (snapshots.restore)(cluster, &link.host, &snapshot).into_iter().chain(extra_steps).enumerate()
     {
         let Some(link) = fleet.links.get(&host) else { continue };
         let step_id = format!("{}/{host}/restore", component.id());
@@ -187,14 +188,14 @@ async fn wait_while_state_is_stale(cluster: &Cluster, fleet: &mut Fleet) {
 async fn upload(link: &Link, from: &Path) -> Result<PathBuf, Error> {
     let unreadable = |source| Error::File { what: "cannot read", path: from.into(), source };
     let mut file = File::open(from).map_err(unreadable)?;
-    let mut at = 0;
+    let mut offset = 0;
     loop {
-        let mut piece = Vec::new();
-        (&mut file).take(CHUNK_SIZE).read_to_end(&mut piece).map_err(unreadable)?;
-        let last = (piece.len() as u64) < CHUNK_SIZE;
+        let mut chunk = Vec::new();
+        (&mut file).take(CHUNK_SIZE).read_to_end(&mut chunk).map_err(unreadable)?;
+        let last = (chunk.len() as u64) < CHUNK_SIZE;
         let (path, bytes) =
-            call_snapshot(link, call::snapshot_write(at, STANDARD.encode(&piece)), CHUNK_TIMEOUT).await?;
-        at = bytes;
+            call_snapshot(link, call::snapshot_write(offset, STANDARD.encode(&chunk)), CHUNK_TIMEOUT).await?;
+        offset = bytes;
         if last {
             return Ok(path);
         }

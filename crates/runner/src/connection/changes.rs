@@ -1,4 +1,4 @@
-//! Tracks whether a command may have changed the cluster, so that a failed one can say truthfully that it has not.
+//! Tracks whether a command may have changed the cluster, so that a failed one can report that nothing changed.
 //!
 //! A request counts as a change from the moment it is sent, unless it is known to be read-only.
 

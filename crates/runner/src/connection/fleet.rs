@@ -15,7 +15,7 @@ use crate::connection::link::Link;
 use crate::connection::pacing::Window;
 use crate::connection::timeouts;
 
-/// The result of a call on each host that was asked.
+/// The result of a call on each host that received it.
 pub type Replies<R> = BTreeMap<HostName, Result<R, Note>>;
 
 /// The connected hosts, and why the others are not.
@@ -27,12 +27,11 @@ pub struct Fleet {
     pub absent: BTreeMap<HostName, Note>,
 }
 
-/// Host names for a sentence.
 pub fn comma_separated<'a>(hosts: impl IntoIterator<Item = &'a HostName>) -> String {
     hosts.into_iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")
 }
 
-/// How connecting to all hosts ended.
+/// The outcome of connecting to all hosts.
 pub enum Connected {
     Fleet(Fleet),
     /// Some hosts refused the login, or offered a key other than the pinned one. The operator must check them before
@@ -101,7 +100,7 @@ pub async fn connect(targets: Vec<Target>, trust: Arc<Trust>, limits: Limits, bi
 }
 
 impl Fleet {
-    /// Asks every connected host at the same time. A host that does not answer becomes absent.
+    /// Calls every connected host in parallel. A host that does not answer becomes absent.
     pub async fn call_all<R: Send + 'static>(
         &mut self,
         limit: Duration,
@@ -134,7 +133,7 @@ impl Fleet {
         successes(replies)
     }
 
-    /// Adds the reason why each absent host is absent to an error that follows from their absence.
+    /// Adds each absent host's connection error to an error that their absence caused.
     pub fn explain(&self, note: Note) -> Note {
         self.absent
             .iter()
@@ -147,7 +146,7 @@ impl Fleet {
         self.absent.values().any(|why| why.inner("error").is_some_and(|error| error.code == code::SSH_HOST_BINARY))
     }
 
-    /// The error for a cluster state that no host returned. Only if all hosts answered is the cluster known not to exist.
+    /// The error if no host returned a cluster state. The cluster is known not to exist only if all hosts answered.
     pub fn missing_state_error(&self) -> Note {
         if self.absent.is_empty() { Note::new("state-none") } else { self.explain(Note::new("state-unreachable")) }
     }
@@ -158,7 +157,7 @@ impl Fleet {
     }
 }
 
-/// Asks these hosts at the same time.
+/// Calls these hosts in parallel.
 pub async fn call_each<R: Send + 'static>(
     links: &BTreeMap<HostName, Link>,
     limit: Duration,
@@ -168,7 +167,7 @@ pub async fn call_each<R: Send + 'static>(
     send_all(calls, limit).await
 }
 
-/// Like [`call_each`], for calls that derive from the component definitions. Hosts that are not in `cluster` are not asked.
+/// Like [`call_each`], for calls that derive from the component definitions. Skips hosts that are not in `cluster`.
 pub async fn call_hosts<R: Send + 'static>(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
@@ -186,7 +185,7 @@ async fn send_all<R: Send + 'static>(calls: Vec<(Link, Call<R>)>, limit: Duratio
     let window = Arc::new(Window::for_probes(calls.len()));
     let mut tasks = JoinSet::new();
     for (link, call) in calls {
-        // Probes have a time limit of their own on the host, which no allowance extends.
+        // Probes have a time limit of their own on the host, which does not grow with the number of hosts.
         let has_probes = matches!(call.request, Request::Probe { .. } | Request::Finish { .. });
         let window = Arc::clone(&window);
         tasks.spawn(async move {

@@ -25,7 +25,7 @@ pub struct Link {
     inner: Arc<Inner>,
 }
 
-/// Does not keep the connection, and with it the run lock, alive.
+/// A link that does not keep the connection, and with it the run lock, alive.
 pub(crate) struct WeakLink {
     pub host: HostName,
     inner: Weak<Inner>,
@@ -61,7 +61,6 @@ impl Drop for Inner {
 #[derive(Default)]
 struct PendingReplies {
     replies: HashMap<u64, oneshot::Sender<Reply>>,
-    /// Why the link is gone.
     close_reason: Option<Note>,
 }
 
@@ -178,7 +177,7 @@ impl Link {
         }
     }
 
-    /// Has the host carry out one step that belongs to no plan.
+    /// Executes one step that belongs to no plan.
     pub async fn execute_step(
         &self,
         cluster: &Cluster,
@@ -202,7 +201,7 @@ impl Link {
         result.failure.map_or(Ok(()), |note| Err(Error::AtHost { host: self.host.clone(), note }))
     }
 
-    /// Adds this host's name to an error that does not name a host.
+    /// Adds this host's name to an error that has none.
     pub(crate) fn attribute(&self, note: Note) -> Error {
         if note.args.contains_key("host") { note.into() } else { Error::AtHost { host: self.host.clone(), note } }
     }

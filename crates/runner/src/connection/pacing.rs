@@ -1,7 +1,7 @@
 //! Limits how many hosts begin the same work at once.
 //!
 //! Every host probes the same virtual IPs and downloads from the same sources, and the hosts may share a hypervisor.
-//! Hundreds at once would make each other miss their time limits. Small clusters never wait here.
+//! Hundreds of concurrent requests would time out. Small clusters never wait here.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -11,7 +11,8 @@ use tokio::time::timeout;
 
 const MAX_CONCURRENT_TASKS: usize = 24;
 
-/// Runs [`MAX_CONCURRENT_TASKS`] tasks at a time. A slow task gives up its slot and continues, because it may depend on a queued one.
+/// Runs [`MAX_CONCURRENT_TASKS`] tasks at a time. A slow task releases its slot and continues, because it may depend on
+/// a queued task.
 pub(crate) struct Window {
     slots: Semaphore,
     slot_time: Duration,
@@ -55,24 +56,24 @@ mod tests {
 
     const LONG: Duration = Duration::from_secs(60);
 
-    async fn counted(running: &Cell<usize>, most: &Cell<usize>) {
+    async fn counted(running: &Cell<usize>, peak: &Cell<usize>) {
         running.set(running.get() + 1);
-        most.set(running.get().max(most.get()));
+        peak.set(running.get().max(peak.get()));
         tokio::time::sleep(Duration::from_millis(10)).await;
         running.set(running.get() - 1);
     }
 
     #[tokio::test]
-    async fn only_a_window_of_tasks_runs_at_once() {
+    async fn concurrent_tasks_are_limited() {
         for (tasks, expected) in [(3, 3), (MAX_CONCURRENT_TASKS, MAX_CONCURRENT_TASKS), (200, MAX_CONCURRENT_TASKS)] {
-            let (window, running, most) = (Window::new(tasks, LONG, LONG), Cell::new(0), Cell::new(0));
-            join_all((0..tasks).map(|_| window.run(counted(&running, &most)))).await;
-            assert_eq!(most.get(), expected, "{tasks}");
+            let (window, running, peak) = (Window::new(tasks, LONG, LONG), Cell::new(0), Cell::new(0));
+            join_all((0..tasks).map(|_| window.run(counted(&running, &peak)))).await;
+            assert_eq!(peak.get(), expected, "{tasks}");
         }
     }
 
     #[tokio::test]
-    async fn tasks_that_wait_for_each_other_finish() {
+    async fn interdependent_tasks_do_not_deadlock() {
         let (window, barrier) = (Window::new(100, Duration::from_millis(10), LONG), Barrier::new(100));
         let all = join_all((0..100).map(|_| window.run(barrier.wait())));
         assert!(timeout(LONG, all).await.is_ok());

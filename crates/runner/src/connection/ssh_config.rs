@@ -18,7 +18,7 @@ use crate::connection::targets::{Operator, passphrase};
 
 const RESOLVE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Completes the targets of `hosts`. Fails if one has no key, and the SSH configuration cannot provide any.
+/// Adds the fallback to the targets of `hosts`. Fails if a target has no key and the SSH configuration provides none.
 pub async fn attach(
     mut targets: Vec<Target>,
     hosts: &[Host],
@@ -45,7 +45,7 @@ pub async fn attach(
 struct Credentials {
     keys: Keys,
     operator: Box<dyn Operator + Send>,
-    /// The keys whose passphrase was requested.
+    /// The key files whose passphrase was already requested.
     asked: BTreeSet<PathBuf>,
     sudo: Vec<(SecretSource, Result<Secret, Note>)>,
 }
@@ -61,11 +61,11 @@ impl Local for HostCredentials {
         let Credentials { keys, operator, asked, .. } = &mut *shared;
         let source = self.login.passphrase.as_ref().filter(|_| self.login.auth == SshAuth::UsualKeys);
         let is_allowed = request.may_prompt || source.is_some_and(|source| !is_prompt(source));
-        let mut ask_passphrase = |key: &Path, wrong: usize| {
-            if !is_allowed || (wrong == 0 && !asked.insert(key.to_owned())) {
+        let mut ask_passphrase = |key: &Path, failed_attempts: usize| {
+            if !is_allowed || (failed_attempts == 0 && !asked.insert(key.to_owned())) {
                 return Ok(None);
             }
-            passphrase(operator.as_mut(), source, key, wrong)
+            passphrase(operator.as_mut(), source, key, failed_attempts)
         };
         keys.load_usable(request, &mut ask_passphrase)
     }

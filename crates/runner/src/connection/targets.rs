@@ -15,22 +15,21 @@ pub trait Operator {
     /// Reads a secret from its source. Called once for each distinct source.
     fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note>;
 
-    /// The passphrase of a key for which the file names no source; `wrong` counts the answers that did not open it.
-    /// `None`: there is no further answer.
-    fn passphrase(&mut self, key: &Path, wrong: usize) -> Result<Option<Secret>, Note>;
+    /// Prompts for the passphrase of a key that has no passphrase source in the cluster file. `None` stops the retries.
+    fn passphrase(&mut self, key: &Path, failed_attempts: usize) -> Result<Option<Secret>, Note>;
 }
 
 /// The targets of these hosts, in their order. Each key is read and decrypted once.
 ///
-/// [`crate::connection::ssh_config::attach`] completes them, and reports an unusable default key.
+/// [`crate::connection::ssh_config::attach`] adds their fallback, and reports an unusable default key.
 pub fn targets(
     hosts: &[Host],
     home: &Path,
     keys: &mut Keys,
     operator: &mut dyn Operator,
 ) -> Result<Vec<Target>, Error> {
-    let mut reading = TargetBuilder { home, keys, operator, known: Vec::new() };
-    hosts.iter().map(|host| reading.target(host)).collect()
+    let mut builder = TargetBuilder { home, keys, operator, known: Vec::new() };
+    hosts.iter().map(|host| builder.target(host)).collect()
 }
 
 struct TargetBuilder<'a> {
@@ -99,7 +98,8 @@ impl TargetBuilder<'_> {
             return Ok(Auth::Password(self.secret(source)?));
         }
         let operator = &mut *self.operator;
-        let mut ask_passphrase = |key: &Path, wrong: usize| passphrase(operator, source, key, wrong);
+        let mut ask_passphrase =
+            |key: &Path, failed_attempts: usize| passphrase(operator, source, key, failed_attempts);
         Ok(Auth::Keys(match auth {
             SshAuth::KeyFile(path) => self.keys.load_file(&expand_home(path, self.home), &mut ask_passphrase)?,
             _ => self.keys.default_keys(&expand_home(Path::new(DEFAULT_SSH_KEY), self.home), &mut ask_passphrase)?,
@@ -112,19 +112,19 @@ pub(crate) fn passphrase(
     operator: &mut dyn Operator,
     source: Option<&SecretSource>,
     key: &Path,
-    wrong: usize,
+    failed_attempts: usize,
 ) -> Result<Option<Secret>, Note> {
     match source {
         // Only a prompt is retried: a variable or a file would return the same value.
-        Some(source) if wrong == 0 || (wrong < 3 && matches!(source, SecretSource::Prompt(_))) => {
+        Some(source) if failed_attempts == 0 || (failed_attempts < 3 && matches!(source, SecretSource::Prompt(_))) => {
             operator.secret(source).map(Some)
         }
         Some(_) => Ok(None),
-        None => operator.passphrase(key, wrong),
+        None => operator.passphrase(key, failed_attempts),
     }
 }
 
-/// `~/` at the beginning of a path means the operator's home directory.
+/// Expands a leading `~/` to the operator's home directory.
 pub fn expand_home(path: &Path, home: &Path) -> PathBuf {
     path.strip_prefix("~").map_or_else(|_| path.to_owned(), |rest| home.join(rest))
 }

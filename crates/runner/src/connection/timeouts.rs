@@ -1,8 +1,7 @@
-//! Extra time for rounds over many hosts.
+//! Extends the timeouts of requests that are sent to many hosts at once.
 //!
-//! All connections share this machine's processors and its link, and the hosts may share a hypervisor. The last reply of
-//! a large round is therefore late although its host is well. Small clusters keep their limits, so a lost host is
-//! reported as soon as possible.
+//! All connections share this machine's CPUs and network link, and the hosts may share a hypervisor, so even a healthy
+//! host may reply late. Small clusters keep the default timeouts, so that a lost host is reported quickly.
 
 use std::time::Duration;
 
@@ -10,15 +9,15 @@ use ssh::Limits;
 
 const HOSTS_PER_SECOND: usize = 25;
 const MAX_EXTRA: Duration = Duration::from_secs(20);
-/// Covers one more retransmission of an ARP request or SYN that a burst has lost. A lost host always costs this time.
+/// Covers one more retransmission of a dropped ARP request or SYN. An unreachable host always adds this delay.
 const MAX_EXTRA_TO_CONNECT: Duration = Duration::from_secs(2);
 
-/// The time to add to the limit of a request that is sent to this many hosts at once.
+/// The time to add to the timeout of a request that is sent to this many hosts at once.
 pub(crate) fn for_round(hosts: usize) -> Duration {
     Duration::from_secs((hosts / HOSTS_PER_SECOND) as u64).min(MAX_EXTRA)
 }
 
-/// The limits for connecting to this many hosts at once.
+/// The timeouts for connecting to this many hosts at once.
 pub(crate) fn for_connections(limits: Limits, hosts: usize) -> Limits {
     let extra = for_round(hosts);
     Limits {
@@ -35,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn limits_grow_with_the_hosts_up_to_a_bound() {
+    fn timeouts_grow_with_the_host_count_up_to_a_maximum() {
         let base = Limits::default();
         for (hosts, connect, exchange) in [(3, 0, 0), (24, 0, 0), (25, 1, 1), (200, 2, 8), (10_000, 2, 20)] {
             let limits = for_connections(base, hosts);

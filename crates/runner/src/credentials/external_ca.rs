@@ -1,4 +1,4 @@
-//! The root CA that external clients trust: browsers at a gateway, Helm at the bootstrap pair.
+//! The root CA that external clients trust, such as browsers (at a gateway) and Helm (at the bootstrap pair).
 //!
 //! Removing a host rotates the cluster CAs, but Quorate cannot give those clients a new root. The former root therefore
 //! stays in use for the client-facing servers, with a new intermediate. The cluster's own hosts trust that intermediate
@@ -27,14 +27,14 @@ pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&Outside> {
 
 /// The certificates that a client must trust to reach any server of the cluster.
 pub fn roots(secrets: &ClusterSecrets) -> String {
-    let further = secrets.outside.iter().flat_map(|outside| pki::split_certificates(&outside.accepted));
-    let further = further.filter(|root| !secrets.root_certificate.contains(root.trim_end()));
-    std::iter::once(secrets.root_certificate.as_str()).chain(further).collect()
+    let additional = secrets.outside.iter().flat_map(|outside| pki::split_certificates(&outside.accepted));
+    let additional = additional.filter(|root| !secrets.root_certificate.contains(root.trim_end()));
+    std::iter::once(secrets.root_certificate.as_str()).chain(additional).collect()
 }
 
-/// Records whether the next CA rotation keeps the external root (`stays`) or replaces it.
-pub(crate) fn plan_retirement(secrets: &mut ClusterSecrets, stays: bool) {
-    if stays && secrets.outside.is_none() {
+/// Records whether the next CA rotation keeps the external root or replaces it.
+pub(crate) fn plan_retirement(secrets: &mut ClusterSecrets, keep_root: bool) {
+    if keep_root && secrets.outside.is_none() {
         let (certificate, key) = (secrets.intermediate_certificate.clone(), secrets.intermediate_key.clone());
         let (root, intermediate) = (secrets.root_certificate.clone(), Authority { certificate, key });
         let accepted = root.clone();
@@ -50,10 +50,10 @@ pub(crate) fn plan_retirement(secrets: &mut ClusterSecrets, stays: bool) {
     let phase = Phase::of(secrets);
     if let Some(outside) = &mut secrets.outside {
         outside.retirement = match (phase, outside.retirement) {
-            (Phase::Settled, _) if stays => Retirement::NotPlanned,
+            (Phase::Settled, _) if keep_root => Retirement::NotPlanned,
             (Phase::Settled, _) => Retirement::Due,
             // The rotation's first phase is over, so it is too late to give clients another root during this rotation.
-            (_, Retirement::NotPlanned) if !stays => Retirement::Deferred,
+            (_, Retirement::NotPlanned) if !keep_root => Retirement::Deferred,
             (_, unchanged) => unchanged,
         };
     }
@@ -65,13 +65,13 @@ pub(crate) fn advance(
     cluster: &str,
     outside: &mut Outside,
     phase: Phase,
-    root: impl Fn(&str) -> Option<pki::Root>,
+    find_root: impl Fn(&str) -> Option<pki::Root>,
     now: OffsetDateTime,
 ) -> Result<(), Error> {
     let first = pki::first_certificate(&outside.accepted).to_owned();
     match phase {
         Phase::Settled => {
-            let Some(root) = root(&outside.root).filter(|_| outside.retirement != Retirement::Due) else {
+            let Some(root) = find_root(&outside.root).filter(|_| outside.retirement != Retirement::Due) else {
                 return Ok(());
             };
             let next = pki::new_intermediate(cluster, &root, now)?;
@@ -107,7 +107,7 @@ pub fn missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf
     keyring::root(directory, root(secrets)).is_none().then(|| keyring::root_key_file(directory, root(secrets)))
 }
 
-/// Like [`missing_key`], but only if the key is required: the root stays, and its intermediate must be replaced.
+/// Like [`missing_key`], but only if the key is required: the root is kept, and its intermediate must be replaced.
 pub fn required_missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
     secrets.outside.as_ref().filter(|outside| outside.exposed && outside.retirement != Retirement::Due)?;
     missing_key(secrets, directory)
@@ -138,9 +138,9 @@ pub fn hosts_with_server_keys<'h>(cluster: &Cluster, hosts: &'h [HostName]) -> V
 /// has them, so external clients must not trust it either.
 pub fn distrust_hosts(state: &mut ClusterState, before: &Cluster, hosts: &[HostName], lost: bool) {
     let had_keys = !hosts_with_server_keys(before, hosts).is_empty();
-    let stays =
+    let keep_root =
         before.has_external_ca_clients() && pending_rotation_keeps_root(state) != Some(false) && !(lost && had_keys);
-    plan_retirement(&mut state.secrets, stays);
+    plan_retirement(&mut state.secrets, keep_root);
     if let Some(outside) = &mut state.secrets.outside {
         outside.exposed |= had_keys;
     }
@@ -177,19 +177,18 @@ mod tests {
         all.find(|resource| matches!(resource, Resource::Certificate(c) if c.name == name)).unwrap()
     }
 
-    /// Whether the holder of certificate `name` accepts certificate `shown`. Each side has its own version of the
-    /// secrets.
-    fn accepts((name, by): (&str, &ClusterSecrets), (shown, of): (&str, &ClusterSecrets)) -> bool {
+    /// Whether the holder of certificate `name` accepts certificate `peer`. Each side has its own secrets.
+    fn accepts((name, secrets): (&str, &ClusterSecrets), (peer, peer_secrets): (&str, &ClusterSecrets)) -> bool {
         let now = OffsetDateTime::now_utc();
-        let shown = fill_and_issue(&certificate(shown), of, &Identities::default(), now).unwrap();
-        let (Resource::Certificate(Certificate { root, .. }), Resource::Certificate(shown)) =
-            (fill(&certificate(name), by), shown)
+        let peer = fill_and_issue(&certificate(peer), peer_secrets, &Identities::default(), now).unwrap();
+        let (Resource::Certificate(Certificate { root, .. }), Resource::Certificate(peer)) =
+            (fill(&certificate(name), secrets), peer)
         else {
             unreachable!()
         };
-        let chain = shown.issued.unwrap().chain;
+        let chain = peer.issued.unwrap().chain;
         pki::split_certificates(&root)
-            .any(|root| pki::needs_renewal(&chain, true, root, &shown.common_name, &shown.subjects, now).is_none())
+            .any(|root| pki::needs_renewal(&chain, true, root, &peer.common_name, &peer.subjects, now).is_none())
     }
 
     /// The secrets before a CA rotation and after each phase. Asserts that hosts trust the bootstrap pair throughout.
@@ -197,8 +196,8 @@ mod tests {
         let mut steps = vec![first.clone()];
         for _ in 0..3 {
             let (before, mut next) = (steps.last().unwrap(), steps.last().unwrap().clone());
-            let wanted = Rotation::Authorities { outside, of_engines: false };
-            rotate(&cluster(), &mut next, &wanted, |_| root.cloned(), OffsetDateTime::now_utc()).unwrap();
+            let rotation = Rotation::Authorities { outside, of_engines: false };
+            rotate(&cluster(), &mut next, &rotation, |_| root.cloned(), OffsetDateTime::now_utc()).unwrap();
             for (client, server) in [(before, &next), (&next, before), (&next, &next)] {
                 assert!(accepts(("host", client), ("server", server)));
             }
@@ -227,20 +226,20 @@ mod tests {
 
     #[test]
     fn only_a_lost_host_with_server_keys_rotates_the_external_root() {
-        let stays = |state: &ClusterState, host: &str, lost| {
+        let keeps_root = |state: &ClusterState, host: &str, lost| {
             let mut state = state.clone();
             distrust_hosts(&mut state, &cluster(), &[host.into()], lost);
             pending_rotation_keeps_root(&state).unwrap()
         };
         let mut state = state().0;
         for (host, when_lost) in [("node1", false), ("node2", false), ("worker", true)] {
-            assert_eq!((stays(&state, host, false), stays(&state, host, true)), (true, when_lost), "{host}");
+            assert_eq!((keeps_root(&state, host, false), keeps_root(&state, host, true)), (true, when_lost), "{host}");
         }
         // A clean removal does not cancel the root replacement that an earlier loss requires.
         state.lost.push("node2".to_owned());
         for earlier in [false, true, false] {
             plan_retirement(&mut state.secrets, earlier);
-            assert_eq!(stays(&state, "worker", false), earlier);
+            assert_eq!(keeps_root(&state, "worker", false), earlier);
         }
     }
 
@@ -263,11 +262,11 @@ mod tests {
     }
 
     #[test]
-    fn keeping_the_external_root_needs_its_key_after_a_host_with_server_keys_leaves() {
+    fn external_root_key_is_required_after_removing_a_host_with_server_keys() {
         let (directory, (mut state, root)) = (tempfile::tempdir().unwrap(), state());
-        for (host, lacks) in [("worker", false), ("node1", true), ("worker", true)] {
+        for (host, is_missing) in [("worker", false), ("node1", true), ("worker", true)] {
             distrust_hosts(&mut state, &cluster(), &[host.into()], false);
-            assert_eq!(required_missing_key(&state.secrets, directory.path()).is_some(), lacks, "{host}");
+            assert_eq!(required_missing_key(&state.secrets, directory.path()).is_some(), is_missing, "{host}");
         }
         let replaced = &steps(&state.secrets, false, Some(&root))[3];
         assert_eq!(required_missing_key(replaced, directory.path()), None);

@@ -54,22 +54,22 @@ pub fn adopt_backup_key(cluster: &Cluster, directory: &Path, secrets: &mut Clust
 /// Saves the cluster's backup key on this machine. Returns notes about a first key, a rotated key or a renamed file.
 pub fn save_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDateTime) -> Result<Vec<Note>, Error> {
     let path = directory.join(BACKUP_KEY);
-    let present = read(&path)?;
+    let existing = read(&path)?;
     let recipient = |key: &Secret| backup::seal::recipient(key).ok();
     // Compare the keys, not the bytes: the operator may have added comments to the file.
-    if present.as_deref().and_then(keys).is_some_and(|k| recipient(&k) == recipient(&backup.identity)) {
+    if existing.as_deref().and_then(keys).is_some_and(|k| recipient(&k) == recipient(&backup.identity)) {
         return Ok(vec![]);
     }
-    let aside = set_aside(&[&path], now)?;
+    let archived = set_aside(&[&path], now)?;
     write_private(&path, backup.identity.expose().as_bytes())?;
-    let first = present.is_none().then(|| Note::new("key-made-backup").with("path", path.display()));
+    let first = existing.is_none().then(|| Note::new("key-made-backup").with("path", path.display()));
     // After a rotation the cluster's key file still contains the previous key.
-    let previous = present.as_deref().and_then(keys).and_then(|key| recipient(&key));
+    let previous = existing.as_deref().and_then(keys).and_then(|key| recipient(&key));
     let mut retained = backup.identity.expose().lines().filter_map(|line| recipient(&Secret::new(line.to_owned())));
     if retained.any(|key| Some(key) == previous) {
         return Ok(vec![Note::new("key-rotated-backup").with("path", path.display())]);
     }
-    Ok(first.into_iter().chain(set_aside_notes("key-kept-backup", &aside)).collect())
+    Ok(first.into_iter().chain(set_aside_notes("key-kept-backup", &archived)).collect())
 }
 
 /// Saves a new root CA on this machine. A root is never reused: the hosts of an earlier cluster may be compromised, and
@@ -84,22 +84,23 @@ pub fn save_root(
     now: OffsetDateTime,
 ) -> Result<Vec<Note>, Error> {
     let (certificate, key) = (directory.join(ROOT_CERTIFICATE), directory.join(ROOT_KEY));
-    let aside = set_aside(&[&certificate, &key], now)?;
+    let archived = set_aside(&[&certificate, &key], now)?;
     write_private(&certificate, [outside.unwrap_or_default(), &root.certificate].concat().as_bytes())?;
     write_private(&key, root.key.expose().as_bytes())?;
-    Ok([set_aside_notes("key-kept-root", &aside), vec![Note::new("key-made-root").with("path", key.display())]]
+    Ok([set_aside_notes("key-kept-root", &archived), vec![Note::new("key-made-root").with("path", key.display())]]
         .concat())
 }
 
-/// Saves the root that clients must trust, unless [`ROOT_CERTIFICATE`] has it. That file stays paired with its key.
+/// Saves the root that clients must trust, unless [`ROOT_CERTIFICATE`] has it. That file is not changed, because it
+/// must match its key.
 pub(crate) fn save_client_root(directory: &Path, certificate: &str) -> Result<(), Error> {
-    let has_it = |path: &Path| fs::read_to_string(path).is_ok_and(|text| text.contains(certificate.trim()));
+    let contains_root = |path: &Path| fs::read_to_string(path).is_ok_and(|text| text.contains(certificate.trim()));
     let path = directory.join(CURRENT_ROOT);
-    if has_it(&directory.join(ROOT_CERTIFICATE)) {
+    if contains_root(&directory.join(ROOT_CERTIFICATE)) {
         if path.exists() {
             fs::remove_file(&path).map_err(|source| Error::File { what: "cannot remove", path, source })?;
         }
-    } else if !has_it(&path) {
+    } else if !contains_root(&path) {
         write_private(&path, certificate.as_bytes())?;
     }
     Ok(())
@@ -120,33 +121,37 @@ pub(crate) fn outdated_root_warning(directory: &Path, trusted: &str) -> Option<N
     outdated.then(|| Note::new("key-root-outdated").with("path", path.display()))
 }
 
-/// The path at which the key of this root is or should be: next to the certificate file that was saved with it.
+/// The expected path of this root's key: next to the certificate file that was saved with it.
 pub fn root_key_file(directory: &Path, certificate: &str) -> PathBuf {
-    let is_its = |path: &PathBuf| {
-        let made_with = |text: String| pki::split_certificates(&text).last().is_some_and(|last| last == certificate);
-        path.extension().is_some_and(|kind| kind == "crt") && fs::read_to_string(path).is_ok_and(made_with)
+    let is_certificate_file = |path: &PathBuf| {
+        let ends_with_root =
+            |text: String| pki::split_certificates(&text).last().is_some_and(|last| last == certificate);
+        path.extension().is_some_and(|extension| extension == "crt")
+            && fs::read_to_string(path).is_ok_and(ends_with_root)
     };
     let mut files = fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
-    files.find(is_its).map_or_else(|| directory.join("root-ca-outside.key"), |path| path.with_extension("key"))
+    files
+        .find(is_certificate_file)
+        .map_or_else(|| directory.join("root-ca-outside.key"), |path| path.with_extension("key"))
 }
 
-fn set_aside_notes(code: &str, aside: &[PathBuf]) -> Vec<Note> {
-    let paths: Vec<_> = aside.iter().map(|p| p.display().to_string()).collect();
+fn set_aside_notes(code: &str, archived: &[PathBuf]) -> Vec<Note> {
+    let paths: Vec<_> = archived.iter().map(|p| p.display().to_string()).collect();
     if paths.is_empty() { vec![] } else { vec![Note::new(code).with("paths", paths.join(", "))] }
 }
 
 /// Renames related files to timestamped names, such as `root-ca-until-20261220T093000Z.key`.
 fn set_aside(paths: &[&Path], now: OffsetDateTime) -> Result<Vec<PathBuf>, Error> {
-    let mut aside = Vec::new();
+    let mut archived = Vec::new();
     for path in paths.iter().filter(|p| p.symlink_metadata().is_ok()) {
         let part = |part: Option<&std::ffi::OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
-        let (stem, kind) = (part(path.file_stem()), part(path.extension()));
+        let (stem, extension) = (part(path.file_stem()), part(path.extension()));
         let stamp = backup::format_timestamp(now.unix_timestamp());
-        let free = |n: u32| {
+        let candidate = |n: u32| {
             let number = if n == 0 { String::new() } else { format!("-{n}") };
-            path.with_file_name(format!("{stem}-until-{stamp}{number}.{kind}"))
+            path.with_file_name(format!("{stem}-until-{stamp}{number}.{extension}"))
         };
-        let Some(name) = (0..1000).map(free).find(|p| p.symlink_metadata().is_err()) else {
+        let Some(name) = (0..1000).map(candidate).find(|p| p.symlink_metadata().is_err()) else {
             return Err(Note::new("key-no-room").with("path", path.display()).into());
         };
         fs::rename(path, &name).map_err(|source| Error::File {
@@ -154,9 +159,9 @@ fn set_aside(paths: &[&Path], now: OffsetDateTime) -> Result<Vec<PathBuf>, Error
             path: path.to_path_buf(),
             source,
         })?;
-        aside.push(name);
+        archived.push(name);
     }
-    Ok(aside)
+    Ok(archived)
 }
 
 /// All local keys that may decrypt a backup: the current key and the renamed ones.
@@ -166,10 +171,10 @@ pub fn backup_keys(directory: &Path) -> Vec<Secret> {
 
 fn key_files(directory: &Path, stem: &str) -> Vec<PathBuf> {
     let mut paths: Vec<PathBuf> = fs::read_dir(directory).into_iter().flatten().flatten().map(|e| e.path()).collect();
-    let named = |p: &PathBuf| {
+    let is_key_file = |p: &PathBuf| {
         p.file_name().and_then(|n| n.to_str()).is_some_and(|n| n.starts_with(stem) && n.ends_with(".key"))
     };
-    paths.retain(named);
+    paths.retain(is_key_file);
     paths.sort();
     paths
 }
@@ -196,7 +201,7 @@ mod tests {
         let path = directory.path().join(BACKUP_KEY);
         let mut fresh = secrets();
         adopt_backup_key(&cluster(), directory.path(), &mut fresh).unwrap();
-        assert!(fresh.backup.is_none(), "there is none to take over");
+        assert!(fresh.backup.is_none(), "there is no key to adopt");
         let old = backup::seal::new_identity();
         // A key with the operator's comment, as Notepad saves it: UTF-16 with CRLF.
         let text = format!("# production\r\n{}\r\n", old.expose());
@@ -204,10 +209,10 @@ mod tests {
         fs::write(&path, &saved).unwrap();
         adopt_backup_key(&cluster(), directory.path(), &mut fresh).unwrap();
         crate::credentials::secrets::complete(&cluster(), &mut fresh, &Default::default());
-        let taken = fresh.backup.unwrap();
-        assert!(taken.inherited && taken.identity.expose() == old.expose() && taken.cluster.is_some());
-        assert!(save_backup_key(directory.path(), &taken, NOW).unwrap().is_empty());
-        assert_eq!(fs::read(&path).unwrap(), saved, "not even its words are changed");
+        let adopted = fresh.backup.unwrap();
+        assert!(adopted.inherited && adopted.identity.expose() == old.expose() && adopted.cluster.is_some());
+        assert!(save_backup_key(directory.path(), &adopted, NOW).unwrap().is_empty());
+        assert_eq!(fs::read(&path).unwrap(), saved, "the file is unchanged");
     }
 
     #[test]
@@ -216,12 +221,12 @@ mod tests {
         let [old, new, other] = [(); 3].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
         save_root(directory.path(), &old, None, NOW).unwrap();
         save_root(directory.path(), &new, Some(&old.certificate), NOW).unwrap();
-        let given = fs::read_to_string(directory.path().join(ROOT_CERTIFICATE)).unwrap();
-        assert_eq!(given, old.certificate.clone() + &new.certificate);
+        let contents = fs::read_to_string(directory.path().join(ROOT_CERTIFICATE)).unwrap();
+        assert_eq!(contents, old.certificate.clone() + &new.certificate);
         let found = [&old, &new, &other].map(|wanted| root(directory.path(), &wanted.certificate));
-        for made in [&old, &new] {
-            let key = fs::read_to_string(root_key_file(directory.path(), &made.certificate)).unwrap();
-            assert_eq!(key, made.key.expose());
+        for saved in [&old, &new] {
+            let key = fs::read_to_string(root_key_file(directory.path(), &saved.certificate)).unwrap();
+            assert_eq!(key, saved.key.expose());
         }
         assert_eq!(found, [Some(old), Some(new), None]);
     }
@@ -234,14 +239,14 @@ mod tests {
             let mut secrets = secrets();
             crate::credentials::secrets::complete(&cluster(), &mut secrets, &Default::default());
             let backup = secrets.backup.unwrap();
-            let said = save_backup_key(directory.path(), &backup, NOW).unwrap();
-            assert_eq!(said[0].code, if identities.is_empty() { "key-made-backup" } else { "key-kept-backup" });
+            let backup_notes = save_backup_key(directory.path(), &backup, NOW).unwrap();
+            assert_eq!(backup_notes[0].code, if identities.is_empty() { "key-made-backup" } else { "key-kept-backup" });
             identities.push(backup.identity.expose().to_owned());
             let (_, root) = crate::credentials::secrets::generate(&cluster(), OffsetDateTime::now_utc()).unwrap();
-            let told = save_root(directory.path(), &root, None, NOW).unwrap();
+            let root_notes = save_root(directory.path(), &root, None, NOW).unwrap();
             identities.push(root.key.expose().to_owned());
-            assert_eq!(told.len(), 1 + usize::from(identities.len() > 2));
-            assert_eq!(told.last().unwrap().code, "key-made-root");
+            assert_eq!(root_notes.len(), 1 + usize::from(identities.len() > 2));
+            assert_eq!(root_notes.last().unwrap().code, "key-made-root");
         }
         fs::write(directory.path().join(BACKUP_KEY), "no key").unwrap();
         let mut last = secrets();
@@ -256,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rotated_backup_key_is_not_reported_as_a_foreign_one() {
+    fn a_rotated_backup_key_is_reported_as_rotated() {
         let (directory, mut secrets) = (tempfile::tempdir().unwrap(), secrets());
         crate::credentials::secrets::complete(&cluster(), &mut secrets, &Default::default());
         for expected in ["key-made-backup", "key-rotated-backup", "key-rotated-backup"] {
@@ -287,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn clients_get_the_current_root_and_the_local_pair_is_unchanged() {
+    fn saving_the_client_root_leaves_the_local_certificate_and_key_unchanged() {
         let temporary = tempfile::tempdir().unwrap();
         let directory = temporary.path();
         let [old, new] = [(); 2].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());

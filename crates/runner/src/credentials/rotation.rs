@@ -29,7 +29,7 @@ pub enum Rotation {
     BackupKey,
     /// The key that a component encrypts its data at rest with.
     EncryptionKey,
-    /// Drops the other keys, after all data has been rewritten with the one `in_use`.
+    /// Drops the other keys, after all data has been rewritten with the key `in_use`.
     RetireEncryptionKeys { in_use: String },
     /// The next phase of a CA rotation. The options apply in the first phase: `outside` also replaces the root for
     /// external clients, and `of_engines` replaces all of the engines' CAs instead of only those that a removed host
@@ -62,38 +62,38 @@ pub fn pending_rotation_note(state: &ClusterState) -> Option<Note> {
 
 /// The advice to finish a rotation of an encryption key, which `apply` does not do.
 pub fn incomplete_key_rotation(cluster: &Cluster, secrets: &ClusterSecrets) -> Option<Note> {
-    authorities::all().find_map(|own| (own.incomplete_key_rotation)(cluster, secrets))
+    authorities::all().find_map(|engine| (engine.incomplete_key_rotation)(cluster, secrets))
 }
 
-/// The names of the passwords that can be recreated: the file asks for them, and the operator does not give them.
-pub fn generated_password_names(cluster: &Cluster, given: &BTreeSet<String>) -> Vec<String> {
-    let own = cluster.database.iter().filter(|d| !matches!(d.mode, DatabaseMode::External { .. }));
-    let accounts = own.flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(cluster));
+/// The names of the passwords that Quorate generates: the file requires them, and the operator does not provide them.
+pub fn generated_password_names(cluster: &Cluster, provided: &BTreeSet<String>) -> Vec<String> {
+    let managed = cluster.database.iter().filter(|d| !matches!(d.mode, DatabaseMode::External { .. }));
+    let accounts = managed.flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(cluster));
     let names = accounts.map(str::to_owned).chain(cluster.service_secrets().map(|(name, _)| name));
     let names = names.filter(|name| !components::release::is_administrator_secret(cluster, name));
-    names.filter(|name| !given.contains(name)).collect::<BTreeSet<_>>().into_iter().collect()
+    names.filter(|name| !provided.contains(name)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-/// Rotates the `wanted` secrets. `root` looks up the key for a root certificate. Returns any new root, whose key must
+/// Rotates the selected secrets. `root` looks up the key for a root certificate. Returns any new root, whose key must
 /// be saved before a host trusts it.
 pub fn rotate(
     cluster: &Cluster,
     secrets: &mut ClusterSecrets,
-    wanted: &Rotation,
+    rotation: &Rotation,
     root: impl Fn(&str) -> Option<pki::Root>,
     now: OffsetDateTime,
 ) -> Result<Option<pki::Root>, Error> {
-    match wanted {
+    match rotation {
         Rotation::Nothing | Rotation::RepeatPhase => Ok(None),
         Rotation::Passwords(accounts) => {
             if let Some(unknown) = accounts.iter().find(|account| !secrets.passwords.contains_key(*account)) {
                 let known = secrets.passwords.keys().cloned().collect::<Vec<_>>().join(", ");
                 return Err(Note::new(code::SECRET_UNKNOWN).with("name", unknown).with("known", known).into());
             }
-            if let Some(why) =
-                accounts.iter().find_map(|name| authorities::all().find_map(|own| (own.no_password)(name)))
+            if let Some(refusal) =
+                accounts.iter().find_map(|name| authorities::all().find_map(|engine| (engine.no_password)(name)))
             {
-                return Err(why.into());
+                return Err(refusal.into());
             }
             secrets.passwords.retain(|account, _| !accounts.contains(account));
             Ok(None)
@@ -106,45 +106,45 @@ pub fn rotate(
             Ok(None)
         }
         Rotation::EncryptionKey => {
-            for own in authorities::all() {
-                (own.add_encryption_key)(secrets);
+            for engine in authorities::all() {
+                (engine.add_encryption_key)(secrets);
             }
             Ok(None)
         }
         Rotation::RetireEncryptionKeys { in_use } => {
-            authorities::all().try_for_each(|own| (own.retire_encryption_keys)(secrets, in_use))?;
+            authorities::all().try_for_each(|engine| (engine.retire_encryption_keys)(secrets, in_use))?;
             Ok(None)
         }
         Rotation::Authorities { outside, of_engines } => {
             let phase = Phase::of(secrets);
             if phase == Phase::Settled {
                 external_ca::plan_retirement(secrets, !outside && cluster.has_external_ca_clients());
-                authorities::expose(secrets, |own| if *of_engines { own.names } else { &[] });
+                authorities::expose(secrets, |engine| if *of_engines { engine.names } else { &[] });
             }
             if let Some(outside) = &mut secrets.outside {
                 external_ca::advance(&cluster.name, outside, phase, root, now)?;
             }
-            authorities::all().try_for_each(|own| (own.advance)(&cluster.name, secrets, phase, now))?;
+            authorities::all().try_for_each(|engine| (engine.advance)(&cluster.name, secrets, phase, now))?;
             advance(&cluster.name, secrets, now)
         }
     }
 }
 
 fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<Option<pki::Root>, Error> {
-    let ended = |text: &str| format!("{}\n", text.trim_end());
-    let first = ended(pki::first_certificate(&secrets.root_certificate));
+    let with_newline = |text: &str| format!("{}\n", text.trim_end());
+    let first = with_newline(pki::first_certificate(&secrets.root_certificate));
     secrets.forgetting = Phase::of(secrets) == Phase::Replaced;
     match Phase::of(secrets) {
         Phase::Settled => {
             let root = pki::new_root(cluster, now)?;
             let next = pki::new_intermediate(cluster, &root, now)?;
-            secrets.root_certificate = first + &ended(&root.certificate);
+            secrets.root_certificate = first + &with_newline(&root.certificate);
             secrets.next_authority = Some(Authority { certificate: next.certificate, key: next.key });
             return Ok(Some(root));
         }
         Phase::Announced => {
             let new = secrets.root_certificate.get(first.len()..).unwrap_or_default();
-            secrets.root_certificate = ended(new) + &first;
+            secrets.root_certificate = with_newline(new) + &first;
             if let Some(next) = secrets.next_authority.take() {
                 secrets.intermediate_certificate = next.certificate;
                 secrets.intermediate_key = next.key;
@@ -169,25 +169,30 @@ pub fn renew_intermediates(
     if Phase::of(secrets) != Phase::Settled {
         return None;
     }
-    let lasts = |above: &str, certificate: &mut String, key: &mut Secret, keeps_key: bool| {
-        let present = pki::Intermediate { certificate: certificate.clone(), key: key.clone() };
-        if pki::intermediate_needs_renewal(&present, above, now) != Some(pki::Reason::Expiring) {
+    let ensure_valid = |root_certificate: &str, certificate: &mut String, key: &mut Secret, keeps_key: bool| {
+        let current = pki::Intermediate { certificate: certificate.clone(), key: key.clone() };
+        if pki::intermediate_needs_renewal(&current, root_certificate, now) != Some(pki::Reason::Expiring) {
             return true;
         }
-        let next = root(above).and_then(|root| match keeps_key {
+        let next = root(root_certificate).and_then(|root| match keeps_key {
             true => pki::renew_intermediate(cluster, key, &root, now).ok(),
             false => pki::new_intermediate(cluster, &root, now).ok(),
         });
         // Renewal does not help if the root expires just as soon.
-        let next = next.filter(|next| pki::intermediate_needs_renewal(next, above, now).is_none());
+        let next = next.filter(|next| pki::intermediate_needs_renewal(next, root_certificate, now).is_none());
         next.map(|next| (*certificate, *key) = (next.certificate, next.key)).is_some()
     };
-    if !lasts(&secrets.root_certificate, &mut secrets.intermediate_certificate, &mut secrets.intermediate_key, false) {
+    if !ensure_valid(
+        &secrets.root_certificate,
+        &mut secrets.intermediate_certificate,
+        &mut secrets.intermediate_key,
+        false,
+    ) {
         return Some(Note::new("authority-expiring"));
     }
-    let Outside { root: above, intermediate, .. } = secrets.outside.as_mut()?;
+    let Outside { root: root_certificate, intermediate, .. } = secrets.outside.as_mut()?;
     // Hosts trust this intermediate by its key, so the key is kept.
-    (!lasts(above, &mut intermediate.certificate, &mut intermediate.key, true))
+    (!ensure_valid(root_certificate, &mut intermediate.certificate, &mut intermediate.key, true))
         .then(|| Note::new("authority-outside-expiring"))
 }
 
@@ -201,34 +206,36 @@ mod tests {
     #[test]
     fn provided_passwords_are_not_generated() {
         assert_eq!(generated_password_names(&cluster(), &BTreeSet::new()), ["platform"]);
-        let given = BTreeSet::from(["platform".to_owned()]);
-        assert_eq!(generated_password_names(&cluster(), &given), [""; 0]);
+        let provided = BTreeSet::from(["platform".to_owned()]);
+        assert_eq!(generated_password_names(&cluster(), &provided), [""; 0]);
     }
 
     fn cluster() -> Cluster {
         model::parse(model::preset(model::Preset::ThreeNode)).unwrap()
     }
 
-    /// Whether a host with the secrets `by` accepts a certificate that was issued with the secrets `of`.
-    fn accepts(by: &ClusterSecrets, of: &ClusterSecrets, now: OffsetDateTime) -> bool {
-        let intermediate =
-            pki::Intermediate { certificate: of.intermediate_certificate.clone(), key: of.intermediate_key.clone() };
+    /// Whether a host with the secrets `verifier` accepts a certificate that was issued with the secrets `issuer`.
+    fn accepts(verifier: &ClusterSecrets, issuer: &ClusterSecrets, now: OffsetDateTime) -> bool {
+        let intermediate = pki::Intermediate {
+            certificate: issuer.intermediate_certificate.clone(),
+            key: issuer.intermediate_key.clone(),
+        };
         let subjects = ["node1".to_owned()];
         let issued = pki::issue(&intermediate, "node1.demo", &subjects, now).unwrap();
-        pki::split_certificates(&by.root_certificate)
+        pki::split_certificates(&verifier.root_certificate)
             .any(|root| pki::needs_renewal(&issued.chain, true, root, "node1.demo", &subjects, now).is_none())
     }
 
     /// Hosts switch one at a time, so each must accept hosts in the previous and in the next phase.
     #[test]
-    fn neighbouring_steps_accept_each_other_and_the_last_refuses_the_first() {
+    fn ca_rotation_keeps_trust_between_phases_and_finally_distrusts_the_old_root() {
         let (cluster, now) = (cluster(), OffsetDateTime::now_utc());
         let (first, old_root) = generate(&cluster, now).unwrap();
         let mut steps = vec![first];
-        let mut made = Vec::new();
+        let mut new_roots = Vec::new();
         for expected in [Phase::Announced, Phase::Replaced, Phase::Settled] {
             let mut next = steps.last().unwrap().clone();
-            made.extend(
+            new_roots.extend(
                 rotate(&cluster, &mut next, &Rotation::Authorities { outside: true, of_engines: false }, |_| None, now)
                     .unwrap(),
             );
@@ -240,19 +247,20 @@ mod tests {
         }
         let (first, last) = (&steps[0], &steps[3]);
         assert!(accepts(last, last, now) && !accepts(last, first, now) && !accepts(first, last, now));
-        assert_eq!(made.len(), 1, "one new root, made at the first step");
-        assert_eq!(last.root_certificate.trim_end(), made[0].certificate.trim_end());
+        assert_eq!(new_roots.len(), 1, "one new root, created in the first phase");
+        assert_eq!(last.root_certificate.trim_end(), new_roots[0].certificate.trim_end());
         assert_ne!(last.root_certificate, old_root.certificate);
     }
 
     #[test]
     fn an_expiring_intermediate_is_renewed_if_the_root_key_is_available() {
-        let (cluster, begun) = (cluster(), OffsetDateTime::now_utc());
-        let (secrets, root) = generate(&cluster, begun).unwrap();
+        let (cluster, created) = (cluster(), OffsetDateTime::now_utc());
+        let (secrets, root) = generate(&cluster, created).unwrap();
         let after = |years: i64, root: Option<pki::Root>| {
             let mut later = secrets.clone();
-            let told = renew_intermediates("demo", &mut later, |_| root.clone(), begun + Duration::days(365 * years));
-            (told.map(|note| note.code), later.intermediate_certificate != secrets.intermediate_certificate)
+            let warning =
+                renew_intermediates("demo", &mut later, |_| root.clone(), created + Duration::days(365 * years));
+            (warning.map(|note| note.code), later.intermediate_certificate != secrets.intermediate_certificate)
         };
         assert_eq!(after(3, Some(root.clone())), (None, false));
         assert_eq!(after(4, Some(root.clone())), (None, true));
@@ -262,10 +270,10 @@ mod tests {
 
     #[test]
     fn an_expiring_external_intermediate_is_renewed_with_the_same_key() {
-        let (cluster, begun) = (cluster(), OffsetDateTime::now_utc());
-        let (mut former, root) = generate(&cluster, begun).unwrap();
+        let (cluster, created) = (cluster(), OffsetDateTime::now_utc());
+        let (mut former, root) = generate(&cluster, created).unwrap();
         external_ca::plan_retirement(&mut former, true);
-        let later = begun + Duration::days(365 * 4);
+        let later = created + Duration::days(365 * 4);
         let mut secrets = ClusterSecrets { outside: former.outside.clone(), ..generate(&cluster, later).unwrap().0 };
         assert_eq!(
             renew_intermediates("demo", &mut secrets, |_| None, later).unwrap().code,
@@ -305,9 +313,9 @@ mod tests {
         let (mut secrets, _) = generate(&cluster, now).unwrap();
         crate::credentials::secrets::complete(&cluster, &mut secrets, &Default::default());
         let before = secrets.passwords["platform"].clone();
-        let wanted = |name: &str| Rotation::Passwords(vec![name.to_owned()]);
-        assert!(rotate(&cluster, &mut secrets, &wanted("nobody"), |_| None, now).is_err());
-        rotate(&cluster, &mut secrets, &wanted("platform"), |_| None, now).unwrap();
+        let rotation = |name: &str| Rotation::Passwords(vec![name.to_owned()]);
+        assert!(rotate(&cluster, &mut secrets, &rotation("nobody"), |_| None, now).is_err());
+        rotate(&cluster, &mut secrets, &rotation("platform"), |_| None, now).unwrap();
         crate::credentials::secrets::complete(&cluster, &mut secrets, &Default::default());
         assert_ne!(secrets.passwords["platform"].expose(), before.expose());
     }

@@ -1,5 +1,4 @@
-//! The cluster's secrets. They are generated once, filled into resources just before these are sent, and never in a
-//! plan.
+//! Generates the cluster's secrets, and fills them into resources just before these are sent. A plan never has secrets.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -18,7 +17,7 @@ use wire::{FactQuery, Note, Resource, SqlAuth};
 use crate::Error;
 use crate::credentials::external_ca;
 
-/// Length of a generated password: 32 letters and digits are 190 bits.
+/// 32 letters and digits have 190 bits of entropy.
 const PASSWORD_LENGTH: usize = 32;
 
 /// Generates the secrets of a new cluster, and the root CA, whose key stays with the operator.
@@ -40,44 +39,46 @@ pub fn generate(cluster: &Cluster, now: OffsetDateTime) -> Result<(ClusterSecret
 }
 
 /// Adds the missing secrets that the file requires. A password that the operator provides replaces the stored one.
-pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMap<String, Secret>) {
-    complete_backup(cluster, secrets, given);
-    let of_channels = cluster.notify_secrets();
-    let stays =
-        |name: &String| !name.starts_with(model::Channel::SECRETS) || of_channels.iter().any(|(n, _)| n == name);
-    secrets.passwords.retain(|name, _| stays(name));
-    let wanted = of_channels.into_iter().filter_map(|(name, _)| given.get_key_value(&name));
+pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &BTreeMap<String, Secret>) {
+    complete_backup(cluster, secrets, provided);
+    let channel_secrets = cluster.notify_secrets();
+    let should_keep =
+        |name: &String| !name.starts_with(model::Channel::SECRETS) || channel_secrets.iter().any(|(n, _)| n == name);
+    secrets.passwords.retain(|name, _| should_keep(name));
+    let wanted = channel_secrets.into_iter().filter_map(|(name, _)| provided.get_key_value(&name));
     secrets.passwords.extend(wanted.map(|(name, secret)| (name.clone(), secret.clone())));
-    let own: Vec<String> = cluster.site_certificates().flat_map(|site| site.secrets()).collect();
-    secrets.passwords.retain(|name, _| !name.starts_with(SiteCertificate::SECRETS) || own.contains(name));
-    let certificates = given.iter().filter(|(name, _)| name.starts_with(SiteCertificate::SECRETS));
+    let certificate_secrets: Vec<String> = cluster.site_certificates().flat_map(|site| site.secrets()).collect();
+    secrets
+        .passwords
+        .retain(|name, _| !name.starts_with(SiteCertificate::SECRETS) || certificate_secrets.contains(name));
+    let certificates = provided.iter().filter(|(name, _)| name.starts_with(SiteCertificate::SECRETS));
     secrets.passwords.extend(certificates.map(|(name, secret)| (name.clone(), secret.clone())));
-    let of_registries: Vec<_> = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets).collect();
+    let registry_secrets: Vec<_> = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets).collect();
     secrets
         .passwords
-        .retain(|name, _| !name.starts_with(model::ImageRegistry::SECRETS) || of_registries.contains(name));
+        .retain(|name, _| !name.starts_with(model::ImageRegistry::SECRETS) || registry_secrets.contains(name));
     secrets
         .passwords
-        .extend(of_registries.into_iter().filter_map(|name| given.get(&name).cloned().map(|it| (name, it))));
+        .extend(registry_secrets.into_iter().filter_map(|name| provided.get(&name).cloned().map(|it| (name, it))));
     for (name, _) in cluster.service_secrets() {
-        let secret = given.get(&name).or(secrets.passwords.get(&name)).cloned().unwrap_or_else(password);
+        let secret = provided.get(&name).or(secrets.passwords.get(&name)).cloned().unwrap_or_else(password);
         secrets.passwords.insert(name, secret);
     }
     if cluster.console.is_none() {
         secrets.passwords.remove(model::Console::PASSWORD);
     }
     for name in components::secrets(cluster) {
-        let secret = given.get(name).or(secrets.passwords.get(name)).cloned().unwrap_or_else(password);
+        let secret = provided.get(name).or(secrets.passwords.get(name)).cloned().unwrap_or_else(password);
         secrets.passwords.insert(name.to_owned(), secret);
     }
     if cluster.external_database_ca_file().is_none() {
         secrets.passwords.remove(DatabaseTls::CA_SECRET);
-    } else if let Some(ca) = given.get(DatabaseTls::CA_SECRET) {
+    } else if let Some(ca) = provided.get(DatabaseTls::CA_SECRET) {
         secrets.passwords.insert(DatabaseTls::CA_SECRET.to_owned(), ca.clone());
     }
     let Some(database) = &cluster.database else { return };
     for (user, _) in database.logins() {
-        match (given.get(user), &database.mode) {
+        match (provided.get(user), &database.mode) {
             (Some(password), _) => {
                 secrets.passwords.insert(user.to_owned(), password.clone());
             }
@@ -92,18 +93,20 @@ pub fn complete(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMa
     }
 }
 
-/// Why clients may reject the operator's certificates. These are warnings, because the clients' trust is not known.
-pub fn certificate_warnings(cluster: &Cluster, given: &BTreeMap<String, Secret>) -> Vec<Note> {
+/// The reasons why clients may reject the operator's certificates. They are only warnings, because the clients' trust
+/// stores are unknown.
+pub fn certificate_warnings(cluster: &Cluster, provided: &BTreeMap<String, Secret>) -> Vec<Note> {
     let mut warnings = Vec::new();
     for site in cluster.site_certificates() {
-        let Some(chain) = given.get(&site.secrets()[0]).map(Secret::expose) else { continue };
+        let Some(chain) = provided.get(&site.secrets()[0]).map(Secret::expose) else { continue };
         warnings.extend(match site.endpoint {
             Some(endpoint) => uncovered_names(cluster, endpoint, chain),
             None => uncovered_console(cluster, chain),
         });
-        for why in pki::client_problems(chain, OffsetDateTime::now_utc()) {
-            let warning =
-                Note::new("plan-tls-clients").with("certificate", site.certificate.display()).with_note("why", &why);
+        for problem in pki::client_problems(chain, OffsetDateTime::now_utc()) {
+            let warning = Note::new("plan-tls-clients")
+                .with("certificate", site.certificate.display())
+                .with_note("why", &problem);
             if !warnings.contains(&warning) {
                 warnings.push(warning);
             }
@@ -117,12 +120,12 @@ fn uncovered_names(cluster: &Cluster, endpoint: &model::Endpoint, chain: &str) -
     let routed =
         cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name).flat_map(|(_, route)| &route.hosts);
     let names: BTreeSet<&str> = endpoint.names.iter().chain(routed).map(String::as_str).collect();
-    let lacking: Vec<_> = names.into_iter().filter(|name| !pki::covers(chain, name)).collect();
-    (!lacking.is_empty())
-        .then(|| Note::new("plan-tls-names").with("endpoint", &endpoint.name).with("names", lacking.join(", ")))
+    let missing: Vec<_> = names.into_iter().filter(|name| !pki::covers(chain, name)).collect();
+    (!missing.is_empty())
+        .then(|| Note::new("plan-tls-names").with("endpoint", &endpoint.name).with("names", missing.join(", ")))
 }
 
-/// One name of the console's endpoint is enough, because the others may belong to applications.
+/// The certificate must cover only one name of the console's endpoint, because the others may belong to applications.
 fn uncovered_console(cluster: &Cluster, chain: &str) -> Option<Note> {
     let endpoint = cluster.endpoint(cluster.console.as_ref()?.endpoint.as_ref()?)?;
     let names = &endpoint.names;
@@ -130,11 +133,11 @@ fn uncovered_console(cluster: &Cluster, chain: &str) -> Option<Note> {
         .then(|| Note::new("console-tls-names").with("endpoint", &endpoint.name).with("names", names.join(", ")))
 }
 
-/// The names under which [`complete`] receives the keys of an S3-compatible store. They are not valid account names.
+/// The names under which [`add_missing`] receives the S3 keys. They are not valid account names.
 pub const S3_ACCESS_KEY: &str = "backup/access-key";
 pub const S3_SECRET_KEY: &str = "backup/secret-key";
 
-/// The value that [`complete`] stored for a secret that the operator gave under this name.
+/// The value that [`add_missing`] stored for a secret that the operator provided under this name.
 pub fn deployed<'s>(secrets: &'s ClusterSecrets, name: &str) -> Option<&'s Secret> {
     match name {
         S3_ACCESS_KEY => secrets.backup.as_ref()?.access_key.as_ref(),
@@ -144,7 +147,7 @@ pub fn deployed<'s>(secrets: &'s ClusterSecrets, name: &str) -> Option<&'s Secre
 }
 
 /// The backup key is generated once. It stays when backups are disabled, because old backups may still exist.
-fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMap<String, Secret>) {
+fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, provided: &BTreeMap<String, Secret>) {
     if cluster.backup_destination().is_none() {
         return;
     }
@@ -157,8 +160,8 @@ fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTre
     };
     let backup = secrets.backup.get_or_insert_with(new);
     backup.cluster.get_or_insert_with(|| backup::identity(&secrets.intermediate_certificate));
-    backup.access_key = given.get(S3_ACCESS_KEY).cloned().or(backup.access_key.take());
-    backup.secret_key = given.get(S3_SECRET_KEY).cloned().or(backup.secret_key.take());
+    backup.access_key = provided.get(S3_ACCESS_KEY).cloned().or(backup.access_key.take());
+    backup.secret_key = provided.get(S3_SECRET_KEY).cloned().or(backup.secret_key.take());
 }
 
 /// The credentials of a backup host: everything except the decryption key.
@@ -179,8 +182,8 @@ fn password() -> Secret {
     Secret::new((0..PASSWORD_LENGTH).map(|_| char::from(rng.sample(rand::distr::Alphanumeric))).collect())
 }
 
-/// UUIDs that are generated once per pass and shared by all hosts. They are random, so that a cluster that is recreated
-/// under an old name is not mistaken for the old one.
+/// UUIDs that all hosts share while one plan is executed. They are random, so that a cluster that is recreated under an
+/// old name is not mistaken for the old one.
 #[derive(Default)]
 pub struct Identities(Mutex<BTreeMap<String, String>>);
 
@@ -209,8 +212,8 @@ pub fn fill(resource: &Resource, secrets: &ClusterSecrets) -> Resource {
         }
         Resource::Certificate(Certificate { trusts_servers: true, root, .. }) => *root = external_ca::roots(secrets),
         Resource::Certificate(certificate) => {
-            let outside = external_ca::issuer(secrets).filter(|_| certificate.serves_only);
-            certificate.root.clone_from(outside.map_or(&secrets.root_certificate, |outside| &outside.accepted));
+            let external = external_ca::issuer(secrets).filter(|_| certificate.serves_only);
+            certificate.root.clone_from(external.map_or(&secrets.root_certificate, |external| &external.accepted));
         }
         Resource::BackupCredentials { credentials: filled, .. } => *filled = credentials(secrets),
         Resource::SecretFile { pieces, value, .. } if !pieces.is_empty() => {
@@ -244,15 +247,15 @@ pub fn fill_query(mut query: FactQuery, passwords: &BTreeMap<String, Secret>) ->
 pub fn fill_and_issue(
     resource: &Resource,
     secrets: &ClusterSecrets,
-    identities: &Identities,
+    uuids: &Identities,
     now: OffsetDateTime,
 ) -> Result<Resource, Note> {
     let mut filled = fill(resource, secrets);
-    filled.assign_uuids(|name| identities.of(name));
-    authorities::all().try_for_each(|own| (own.issue)(&mut filled, secrets, now))?;
+    filled.assign_uuids(|name| uuids.of(name));
+    authorities::all().try_for_each(|engine| (engine.issue)(&mut filled, secrets, now))?;
     if let Resource::Certificate(certificate @ Certificate { authority: None, .. }) = &mut filled {
         let (chain, key) = match external_ca::issuer(secrets).filter(|_| certificate.serves_only) {
-            Some(outside) => (&outside.intermediate.certificate, &outside.intermediate.key),
+            Some(external) => (&external.intermediate.certificate, &external.intermediate.key),
             None => (&secrets.intermediate_certificate, &secrets.intermediate_key),
         };
         let intermediate = pki::Intermediate { certificate: chain.clone(), key: key.clone() };

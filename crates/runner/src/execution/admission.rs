@@ -52,9 +52,10 @@ pub type EarlyPreflight = JoinSet<FactReplies>;
 /// Detecting a virtual IP conflict takes a second. Hosts that needed an upload of the binary are most likely new, so
 /// their preflight runs in parallel with the other queries.
 pub fn start_early_preflight(cluster: &Cluster, fleet: &Fleet, passwords: &BTreeMap<String, Secret>) -> EarlyPreflight {
-    let new = !fleet.links.is_empty() && fleet.links.values().all(|link| link.uploaded().is_some());
+    let all_hosts_are_new = !fleet.links.is_empty() && fleet.links.values().all(|link| link.uploaded().is_some());
     let (cluster, links, passwords) = (cluster.clone(), fleet.links.clone(), passwords.clone());
-    new.then_some(async move { query_preflight(&cluster, &links, &passwords, &all_hosts(&cluster)).await })
+    all_hosts_are_new
+        .then_some(async move { query_preflight(&cluster, &links, &passwords, &all_hosts(&cluster)).await })
         .into_iter()
         .collect()
 }
@@ -71,32 +72,32 @@ pub async fn check_engine_source(
 ) -> Result<BTreeSet<Note>, Error> {
     let cluster = &options.cluster;
     let newest = crate::state::revision::newest(facts);
-    let given = wire::engines::ImageSet::new(
+    let provided = wire::engines::ImageSet::new(
         crate::images::engines::files(options.engines.as_ref()).iter().map(|it| &it.image),
     );
-    let (images, to_packages) = match (&options.engines, &given, newest.map(|state| &state.engines)) {
+    let (images, to_packages) = match (&options.engines, &provided, newest.map(|state| &state.engines)) {
         (Some(Source::Packages), _, Some(Some(stored))) => (stored, true),
-        (_, Some(given), Some(None)) => (given, false),
+        (_, Some(provided), Some(None)) => (provided, false),
         _ => return Ok(BTreeSet::new()),
     };
     let queries = |host: &model::Host| preflight::offer(cluster, host).into_iter().collect();
     let found = facts::collect(cluster, fleet, FACTS_TIMEOUT, queries).await;
     let mut notes = BTreeSet::new();
     let hosts = cluster.hosts.iter().filter_map(|h| Some((h, found.facts.get(&h.name)?)));
-    // The packages of a new host have opened no data.
+    // A new host has no data that its packaged engines could have written.
     for (host, facts) in hosts.filter(|(_, facts)| to_packages || facts.cluster.is_some()) {
-        let (offered, image) = (preflight::offered(cluster, host, facts), images.nearest(facts.architecture));
-        let (packaged, imaged) = (|name: &str| offered?.get(name).cloned(), |name: &str| image.version(name));
-        let judged = match to_packages {
-            true => preflight::upgrade(cluster, &imaged, &packaged),
-            false => preflight::upgrade(cluster, &packaged, &imaged),
+        let (available, image) = (preflight::offered(cluster, host, facts), images.nearest(facts.architecture));
+        let (package_version, image_version) =
+            (|name: &str| available?.get(name).cloned(), |name: &str| image.version(name));
+        let result = match to_packages {
+            true => preflight::upgrade(cluster, &image_version, &package_version),
+            false => preflight::upgrade(cluster, &package_version, &image_version),
         };
-        notes.extend(judged.map_err(|note| Error::AtHost { host: host.name.clone(), note })?);
+        notes.extend(result.map_err(|note| Error::AtHost { host: host.name.clone(), note })?);
     }
     Ok(notes)
 }
 
-/// Sends the preflight queries to `hosts`.
 async fn query_preflight(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
@@ -106,8 +107,8 @@ async fn query_preflight(
     let queries = |host: &model::Host| {
         // The other hosts report only their versions, because new hosts must not be older.
         let versions = || preflight::offer(cluster, host).into_iter().collect();
-        let asked = if hosts.contains(&host.name) { preflight::queries(cluster, host) } else { versions() };
-        asked.into_iter().map(|l| secrets::fill_query(l, passwords)).collect::<Vec<_>>()
+        let queries_for_host = if hosts.contains(&host.name) { preflight::queries(cluster, host) } else { versions() };
+        queries_for_host.into_iter().map(|l| secrets::fill_query(l, passwords)).collect::<Vec<_>>()
     };
     facts::request_facts(cluster, links, FACTS_TIMEOUT, queries).await
 }
@@ -118,8 +119,8 @@ fn preflight_errors(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, clocks
     findings
 }
 
-/// The preflight errors of these new hosts, for use before another host is removed in their favour. It does not matter
-/// that their engines' groups would refuse them now: the old member has yet to leave.
+/// The preflight errors of new hosts, checked before the host that they replace is removed. Refusals by their engines'
+/// groups are ignored, because the old member has not left yet.
 pub async fn new_host_errors(options: &ApplyOptions, fleet: &mut Fleet, hosts: &[HostName]) -> Vec<Finding> {
     let cluster = &options.cluster;
     let seen = facts::collect(cluster, fleet, FACTS_TIMEOUT, |_| vec![]).await;
@@ -136,14 +137,14 @@ fn new_host_findings(
     hosts: &[HostName],
     view: ClusterFacts<'_>,
     clocks: &facts::FleetFacts,
-    of: &Selection,
+    selection: &Selection,
 ) -> Vec<Finding> {
     let mut findings = preflight_errors(view.cluster, view.facts, clocks);
     findings.retain(|f| {
         f.host.as_ref().is_some_and(|host| hosts.contains(host))
             && f.note.code.starts_with(wire::code::PREFLIGHT_PREFIX)
     });
-    if findings.is_empty() { preflight::host_refusals(view, hosts, of) } else { findings }
+    if findings.is_empty() { preflight::host_refusals(view, hosts, selection) } else { findings }
 }
 
 /// Fails if the run cannot start because hosts are unreachable. This precedes the checks of the components, which would
@@ -164,7 +165,7 @@ pub fn require_reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap
         .or_else(|note| if adds_absent_host() { Ok(()) } else { Err(note) })
 }
 
-/// Warnings about faults that no step repairs. A run needs no round trip for them: its final probes report them.
+/// Warnings about faults that no step repairs. Only `plan` needs this round trip: a run's final probes report them.
 pub async fn fault_warnings(cluster: &Cluster, fleet: &Fleet) -> Vec<Note> {
     let request = |host: &model::Host| {
         let probes: Vec<_> =
@@ -175,12 +176,12 @@ pub async fn fault_warnings(cluster: &Cluster, fleet: &Fleet) -> Vec<Note> {
     components::all().iter().filter_map(|c| c.monitoring().plan_warning(&reports)).collect()
 }
 
-/// Preflight warnings about the operator's own programs, on the hosts where the plan changes one.
+/// Preflight warnings about the operator's own services, on the hosts where the plan changes one.
 pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> Vec<Note> {
-    let of_step = async |step: &planner::Step| {
+    let step_warnings = async |step: &planner::Step| {
         let (component, host) = (components::by_id(&step.component)?, cluster.host(&step.host)?);
         let mut queries = component.preflight().extra_queries(cluster, host);
-        // The package sources say nothing about packages that come from an image.
+        // The package sources are irrelevant to packages that come from an image.
         let mut resources =
             plan.steps.iter().filter(|other| other.host == step.host).flat_map(|other| &other.resources);
         if resources.any(|resource| matches!(resource, wire::Resource::Package { image: Some(_), .. })) {
@@ -197,10 +198,10 @@ pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> 
     let steps =
         plan.steps.iter().filter(|step| components::by_id(&step.component).is_some_and(|c| c.descriptor().rolls_back));
     let one_per_host: BTreeMap<_, _> = steps.map(|step| ((&step.host, &step.component), step)).collect();
-    join_all(one_per_host.into_values().map(of_step)).await.into_iter().flatten().flatten().collect()
+    join_all(one_per_host.into_values().map(step_warnings)).await.into_iter().flatten().flatten().collect()
 }
 
-/// Refuses recovery from one survivor while a host that was removed from the file still answers on its network. That
+/// Refuses recovery from one survivor while a host that was removed from the file still responds on its network. That
 /// host would keep running alongside this cluster, with the same data and addresses.
 async fn require_removed_hosts_down(
     cluster: &Cluster,
@@ -208,15 +209,15 @@ async fn require_removed_hosts_down(
     survivor: &HostName,
     facts: &BTreeMap<HostName, Facts>,
 ) -> Result<(), Error> {
-    let left = preflight::removed_hosts(cluster, facts);
-    if left.is_empty() {
+    let removed = preflight::removed_hosts(cluster, facts);
+    if removed.is_empty() {
         return Ok(());
     }
-    let asks = || left.iter().map(|host| query::answers(host.address).into()).collect();
-    let queries = |host: &model::Host| if host.name == *survivor { asks() } else { vec![] };
+    let ping_queries = || removed.iter().map(|host| query::answers(host.address).into()).collect();
+    let queries = |host: &model::Host| if host.name == *survivor { ping_queries() } else { vec![] };
     let found = facts::collect(cluster, fleet, FACTS_TIMEOUT, queries).await;
-    let answers = |host: &model::Host| found.facts.get(survivor)?.get(&query::answers(host.address))?.as_ref();
-    match left.iter().find(|host| answers(host).is_some()) {
+    let response = |host: &model::Host| found.facts.get(survivor)?.get(&query::answers(host.address))?.as_ref();
+    match removed.iter().find(|host| response(host).is_some()) {
         Some(host) => {
             Err(Note::new("recover-host-answers").with("host", &host.name).with("address", host.address).into())
         }
@@ -238,38 +239,39 @@ pub async fn check_feasible(
     let refusals = |facts: &BTreeMap<HostName, Facts>| {
         preflight::refusals(&options.cluster, facts, options.recover_with.as_ref(), &options.selection)
     };
-    let of_new = preflight::conflict_queries(&options.cluster, &fleet_facts.facts);
-    if !of_new.is_empty() {
-        let queries = |host: &model::Host| of_new.get(&host.name).cloned().unwrap_or_default();
-        let mut asked = fleet.links.clone();
-        asked.retain(|host, _| of_new.contains_key(host));
-        let answers = facts::request_facts(&options.cluster, &asked, FACTS_TIMEOUT, queries).await;
+    let conflict_queries = preflight::conflict_queries(&options.cluster, &fleet_facts.facts);
+    if !conflict_queries.is_empty() {
+        let queries = |host: &model::Host| conflict_queries.get(&host.name).cloned().unwrap_or_default();
+        let mut links = fleet.links.clone();
+        links.retain(|host, _| conflict_queries.contains_key(host));
+        let answers = facts::request_facts(&options.cluster, &links, FACTS_TIMEOUT, queries).await;
         let mut facts = fleet_facts.facts.clone();
         facts.extend(facts::from_replies(fleet, answers).facts);
-        let mut taken = preflight::address_conflicts(&options.cluster, &facts);
-        if taken.is_empty() {
+        let mut conflicts = preflight::address_conflicts(&options.cluster, &facts);
+        if conflicts.is_empty() {
             let view =
                 ClusterFacts { cluster: &options.cluster, facts: &facts, recover_with: options.recover_with.as_ref() };
-            taken = preflight::host_refusals(view, &Vec::from_iter(of_new.into_keys()), &options.selection);
+            conflicts =
+                preflight::host_refusals(view, &Vec::from_iter(conflict_queries.into_keys()), &options.selection);
         }
-        if !taken.is_empty() {
-            return Err(Error::NotReady(taken));
+        if !conflicts.is_empty() {
+            return Err(Error::NotReady(conflicts));
         }
     }
     if let Some(survivor) = &options.recover_with {
         require_removed_hosts_down(&options.cluster, fleet, survivor, &fleet_facts.facts).await?;
     }
     let mut notes = Vec::from_iter(check_engine_source(options, fleet, &fleet_facts.facts).await?);
-    let newcomers = preflight::undeployed_hosts(&options.cluster, &fleet_facts.facts);
-    if !newcomers.is_empty() {
-        let answers = query_preflight(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;
+    let new_hosts = preflight::undeployed_hosts(&options.cluster, &fleet_facts.facts);
+    if !new_hosts.is_empty() {
+        let answers = query_preflight(&options.cluster, &fleet.links, &options.passwords, &new_hosts).await;
         let facts = &facts::from_replies(fleet, answers).facts;
         let view = ClusterFacts { cluster: &options.cluster, facts, recover_with: options.recover_with.as_ref() };
-        let findings = new_host_findings(&newcomers, view, fleet_facts, &options.selection);
+        let findings = new_host_findings(&new_hosts, view, fleet_facts, &options.selection);
         if !findings.is_empty() {
             return Err(Error::NotReady(findings));
         }
-        let gaps = crate::actions::registry::served_gaps(&options.cluster, fleet, &fleet_facts.facts, &newcomers).await;
+        let gaps = crate::actions::registry::served_gaps(&options.cluster, fleet, &fleet_facts.facts, &new_hosts).await;
         gaps.binaries.map_or(Ok(()), Err)?;
         // The new host may have another package source, or need no package.
         notes.extend(gaps.packages);
@@ -285,13 +287,13 @@ pub async fn check_feasible(
     }
 }
 
-/// Refuses a run, and adds the root cause to the first finding that follows from an unreachable host.
+/// Builds the preflight error, and adds the root cause to the first finding that an unreachable host caused.
 pub fn preflight_error(mut findings: Vec<Finding>, fleet: &Fleet) -> Error {
-    let follows = |finding: &&mut Finding| {
+    let is_due_to_absent_host = |finding: &&mut Finding| {
         finding.note.args.contains_key("absent")
             || finding.host.as_ref().is_some_and(|host| fleet.absent.contains_key(host))
     };
-    if let Some(finding) = findings.iter_mut().find(follows) {
+    if let Some(finding) = findings.iter_mut().find(is_due_to_absent_host) {
         finding.note = fleet.explain(finding.note.clone());
     }
     Error::NotReady(findings)

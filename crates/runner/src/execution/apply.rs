@@ -47,12 +47,12 @@ use crate::state::revision::state_hosts;
 
 /// How long the cluster may take to settle after the last step.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(45);
-/// The same after a run that changed nothing or is incomplete: waiting would not bring up the missing parts.
+/// The shorter limit after a run that changed nothing or is incomplete: waiting would not start the missing parts.
 const SHORT_SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
-/// For the probes after a run that was stopped.
+/// Applies to the probes after a stopped run.
 const FINAL_PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What a run did and how it left the cluster.
+/// The step outcomes of a run, and the cluster's health afterwards.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
@@ -72,13 +72,12 @@ pub struct Report {
     /// The operator requested a stop, even if all steps completed.
     #[serde(skip)]
     pub stopped: bool,
-    /// The stop request came before the last pass had ended, so another pass may have had more to do.
+    /// The stop request came before the last pass ended, so steps may remain.
     #[serde(skip)]
     pub was_cut_short: bool,
 }
 
 impl Report {
-    /// Whether every step got done.
     pub fn complete(&self) -> bool {
         self.outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }))
     }
@@ -114,8 +113,8 @@ pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan
     Ok(Planned { plan, generation: state.generation, facts: fleet_facts.facts })
 }
 
-/// Validates the temporary files with which changing virtual IPs are served at both addresses, and announces the steps
-/// that this adds to the plan.
+/// Validates the temporary files that serve a changing virtual IP at both addresses, and adds a remark on the
+/// additional steps.
 async fn validate_transition(
     options: &ApplyOptions,
     fleet: &mut Fleet,
@@ -126,12 +125,12 @@ async fn validate_transition(
     if plan.is_empty() || options.selection != Selection::default() {
         return Ok(());
     }
-    let Some(between) = transition_cluster(&options.cluster, state, facts.values().map(|f| &f.progress)) else {
+    let Some(overlap) = transition_cluster(&options.cluster, state, facts.values().map(|f| &f.progress)) else {
         return Ok(());
     };
-    let (full, _) = facts::compare(&between, fleet, facts, state, options.wanted(state), None).await;
-    let mut transition = select(full, &planner::vip_change::overlap_steps(&between));
-    crate::execution::validate::validate_files(&between, &fleet.links, &mut transition, &state.secrets).await?;
+    let (full, _) = facts::compare(&overlap, fleet, facts, state, options.wanted(state), None).await;
+    let mut transition = select(full, &planner::vip_change::overlap_steps(&overlap));
+    crate::execution::validate::validate_files(&overlap, &fleet.links, &mut transition, &state.secrets).await?;
     let additional = transition.steps.iter().filter(|step| plan.step(&step.id).is_none()).count();
     if additional > 0 {
         plan.remarks.push(Note::new("plan-address-steps").with("steps", additional));
@@ -157,31 +156,33 @@ pub(crate) async fn review(
 }
 
 /// Adds remarks on the failure tolerance that is lost while the selected steps run.
-fn add_tolerance_remarks(options: &ApplyOptions, plan: &mut Plan, seen: &facts::FleetFacts) {
+fn add_tolerance_remarks(options: &ApplyOptions, plan: &mut Plan, fleet_facts: &facts::FleetFacts) {
     if !plan.is_empty()
-        && let Some(before) = preflight::applied(seen.facts.values())
+        && let Some(before) = preflight::applied(fleet_facts.facts.values())
     {
         let notes = tolerance::losses_during_plan(&before, &options.cluster, plan);
         plan.remarks.extend(notes);
     }
 }
 
-/// Refuses a plan that hosts cannot carry out, before anything is written.
+/// Refuses a plan that hosts cannot execute, before anything is written.
 pub(crate) fn require_installable(
     options: &ApplyOptions,
     plan: &Plan,
     state: &ClusterState,
-    seen: &facts::FleetFacts,
+    fleet_facts: &facts::FleetFacts,
 ) -> Result<(), Error> {
-    let known = |kept: &ClusterState| {
-        (&kept.secrets.intermediate_certificate, &kept.secrets.next_authority)
+    let has_same_ca = |stored: &ClusterState| {
+        (&stored.secrets.intermediate_certificate, &stored.secrets.next_authority)
             == (&state.secrets.intermediate_certificate, &state.secrets.next_authority)
     };
-    let mut clocks = preflight::certificate_clock_errors(&options.cluster, plan, &seen.skew_ms);
-    if clocks.is_empty() && !seen.facts.values().filter_map(|f| f.state.as_ref()).any(known) {
-        clocks = preflight::operator_clock_errors(&options.cluster, &seen.skew_ms);
+    let mut clock_errors = preflight::certificate_clock_errors(&options.cluster, plan, &fleet_facts.skew_ms);
+    if clock_errors.is_empty() && !fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).any(has_same_ca) {
+        clock_errors = preflight::operator_clock_errors(&options.cluster, &fleet_facts.skew_ms);
     }
-    match [preflight::uninstallable(plan, &seen.facts), preflight::unterminated_blocks(plan), clocks].concat() {
+    match [preflight::uninstallable(plan, &fleet_facts.facts), preflight::unterminated_blocks(plan), clock_errors]
+        .concat()
+    {
         none if none.is_empty() => Ok(()),
         refusals => Err(Error::NotReady(refusals)),
     }
@@ -189,7 +190,7 @@ pub(crate) fn require_installable(
 
 /// A validated plan under the run lock. No host has been changed yet, so the caller can have the plan confirmed.
 ///
-/// Dropping it closes its connections, upon which the hosts release the lock.
+/// Dropping it closes its connections, and the hosts then release the lock.
 pub struct PreparedRun {
     options: ApplyOptions,
     fleet: Fleet,
@@ -197,13 +198,13 @@ pub struct PreparedRun {
     journal: Arc<Journal>,
     locked: Locked,
     reviewed: Reviewed,
-    /// The duration of [`prepare`]. The time until confirmation does not count towards the run's.
+    /// The duration of [`prepare`]. The time until confirmation does not count towards the run's duration.
     took: Duration,
 }
 
 /// Observes the hosts, takes the run lock and validates the plan.
 pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<PreparedRun, Error> {
-    let begun = Instant::now();
+    let started = Instant::now();
     let journal = Arc::new(Journal::begin(&options.directory, OffsetDateTime::now_utc())?);
     let state_hosts = state_hosts(&options.cluster);
     let passwords = &options.passwords;
@@ -218,8 +219,9 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     require_reachable(&options, &fleet, &fleet_facts.facts)?;
     let DesiredState { state, new, root, notes } = desired_state(&options, &fleet_facts.facts)?;
     emit_notes(&options, notes);
-    let known = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).map(|s| s.generation).max();
-    let refusals = preflight::external_refusals(&options.cluster, &fleet_facts.facts, known == Some(state.generation));
+    let stored_generation = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).map(|s| s.generation).max();
+    let refusals =
+        preflight::external_refusals(&options.cluster, &fleet_facts.facts, stored_generation == Some(state.generation));
     if new {
         let assigned = assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref());
         let preflight = require_ready(&options.cluster, &mut fleet, &fleet_facts, passwords, early_preflight);
@@ -250,7 +252,7 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
         release_partial_grants(&fleet.links, &granted_by, token).await;
         return Err(explain(&fleet, note).into());
     }
-    // Only now: without the lock, an unfinished step could belong to a run that is still active.
+    // Report unfinished steps only under the lock: without it, they could belong to a run that is still active.
     for entry in fleet_facts.facts.values().flat_map(|f| f.unfinished.clone()) {
         journal.log(&format!("{} was interrupted in run {}", entry.step, entry.run));
         let _ = options.events.send(Event::Resumed { entry });
@@ -260,7 +262,7 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     match review_locked(&options, &mut fleet, &fleet_facts, &state, full, &journal).await {
         Ok(reviewed) => {
             let locked = Locked { state, root, token, state_hosts, renewer };
-            Ok(PreparedRun { options, fleet, fleet_facts, journal, locked, reviewed, took: begun.elapsed() })
+            Ok(PreparedRun { options, fleet, fleet_facts, journal, locked, reviewed, took: started.elapsed() })
         }
         Err(error) => {
             drop(renewer);
@@ -303,7 +305,7 @@ impl PreparedRun {
     }
 }
 
-/// What a run holds once it has the lock.
+/// The state of a run that holds the lock.
 struct Locked {
     state: ClusterState,
     root: Option<pki::Root>,
@@ -370,18 +372,23 @@ async fn run_locked(
     // A partial run executes exactly its selection, without a virtual IP transition.
     let whole_file = options.selection == Selection::default();
     let progress = fleet_facts.facts.values().map(|f| &f.progress);
-    let between = transition_cluster(&options.cluster, &state, progress).filter(|_| whole_file);
+    let overlap = transition_cluster(&options.cluster, &state, progress).filter(|_| whole_file);
     let unchanged = plan.is_empty();
     if !declined {
         if !unchanged {
-            let begins = |bytes: u64| emit_notes(options, vec![Note::new("engines-bringing").with("mib", bytes >> 20)]);
-            upload_images(&assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref()), &options.stop, begins)
-                .await?;
+            let announce_upload =
+                |bytes: u64| emit_notes(options, vec![Note::new("engines-bringing").with("mib", bytes >> 20)]);
+            upload_images(
+                &assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref()),
+                &options.stop,
+                announce_upload,
+            )
+            .await?;
         }
         for copy in image_copies {
             copy.run(&options.directory, &options.stop).await?;
         }
-        // Also with an empty plan: the file may have changed in a way that affects no host.
+        // Commit even if the plan is empty: the file may have changed in a way that affects no host.
         commit(options, fleet, fleet_facts, &state, root, &state_hosts, token).await?;
         emit_notes(options, recorders::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);
     }
@@ -401,13 +408,13 @@ async fn run_locked(
             events: options.events.clone(),
             stop: options.stop.clone(),
         });
-        passes.execute_all(&run, &run_progress, between.as_ref()).await?;
+        passes.execute_all(&run, &run_progress, overlap.as_ref()).await?;
     }
     let Passes { fleet, fleet_facts, partial_hosts, outcomes, .. } = passes;
     let all_done = outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }));
     let cut_short = options.stop.is_cancelled();
-    let everywhere = all_done && whole_file && fleet.absent.is_empty() && !declined && !cut_short;
-    if state.secrets.forgetting && everywhere {
+    let is_applied_everywhere = all_done && whole_file && fleet.absent.is_empty() && !declined && !cut_short;
+    if state.secrets.forgetting && is_applied_everywhere {
         let secrets = ClusterSecrets { forgetting: false, ..state.secrets.clone() };
         facts::store(fleet, &state_hosts, token, &ClusterState { secrets, ..state.clone() }).await?;
     }
@@ -415,9 +422,9 @@ async fn run_locked(
     // moved virtual IP may still be served at its former address.
     let mut untouched = BTreeMap::new();
     if !declined && !cut_short {
-        let mut ends = finished_hosts(&fleet_facts.facts, &outcomes, &partial_hosts, state.generation);
-        untouched = take_untouched(&mut ends, &outcomes, &state_hosts);
-        run_progress.end(&fleet.links, &ends).await;
+        let mut finished = finished_hosts(&fleet_facts.facts, &outcomes, &partial_hosts, state.generation);
+        untouched = take_untouched(&mut finished, &outcomes, &state_hosts);
+        run_progress.end(&fleet.links, &finished).await;
         run_progress
             .record_vip_assignment(
                 &fleet.links,
@@ -426,20 +433,21 @@ async fn run_locked(
             .await;
     }
     // An unreachable host also shortens the wait.
-    let whole = all_done && !outcomes.is_empty() && fleet.absent.is_empty();
-    let timeout = match (declined, whole) {
+    let is_complete = all_done && !outcomes.is_empty() && fleet.absent.is_empty();
+    let timeout = match (declined, is_complete) {
         (true, _) => Duration::ZERO,
         (false, true) => SETTLE_TIMEOUT,
         (false, false) => SHORT_SETTLE_TIMEOUT,
     };
     // After a partial run, only the components that it changed are waited for.
-    let part = options.selection != Selection::default();
-    let touched = part.then(|| outcomes.keys().filter_map(|id| id.split('/').next().map(str::to_owned)).collect());
+    let is_partial = options.selection != Selection::default();
+    let touched =
+        is_partial.then(|| outcomes.keys().filter_map(|id| id.split('/').next().map(str::to_owned)).collect());
     // After a complete run, the former addresses are no longer served.
-    let moving = between.filter(|_| !all_done);
-    let slow_hosts = whole.then_some(slow_hosts);
-    let wanted = Settle { unchanged: outcomes.is_empty(), timeout, slow_hosts, touched, moving, untouched };
-    let (mut health, settling_retries) = settle(options, fleet, token, wanted).await;
+    let moving = overlap.filter(|_| !all_done);
+    let slow_hosts = is_complete.then_some(slow_hosts);
+    let conditions = Settle { unchanged: outcomes.is_empty(), timeout, slow_hosts, touched, moving, untouched };
+    let (mut health, settling_retries) = settle(options, fleet, token, conditions).await;
     // If this run is part of a CA rotation, the calling command continues the rotation, so it needs no reminder.
     if Phase::of(&state.secrets) != Phase::Settled && !options.rotation.is_ca_rotation() {
         health.remarks.extend(pending_rotation_note(&state));

@@ -22,14 +22,12 @@ use crate::observe::facts;
 use crate::state::journal::write_private;
 use crate::state::revision::{BaseRevision, Relation, is_equivalent, latest, relate};
 
-/// The desired state of a run.
 pub struct DesiredState {
     pub state: ClusterState,
-    /// There was no cluster before.
+    /// The run creates the cluster.
     pub new: bool,
     /// A new root CA, whose key must be saved on this machine.
     pub root: Option<pki::Root>,
-    /// Notes for the operator.
     pub notes: Vec<Note>,
 }
 
@@ -39,7 +37,7 @@ fn read_base(directory: &Path) -> Option<BaseRevision> {
 
 /// The revision on which this machine's file is based, if it is known.
 pub fn base_generation(directory: &Path) -> Option<u64> {
-    read_base(directory).map(|memory| memory.generation)
+    read_base(directory).map(|base| base.generation)
 }
 
 fn save_base(directory: &Path, generation: u64) -> Result<(), Error> {
@@ -58,14 +56,14 @@ pub fn save_base_if_current(directory: &Path, text: &str, state: Option<&Cluster
     }
 }
 
-/// The hosts' latest generation, if this file is based on it. For changes that take several runs. `said` is the base
-/// generation that the operator specified. No operator has the intermediate file of a host replacement, so the file
-/// before it is accepted too.
+/// Returns the hosts' latest generation if this file is based on it, for changes that take several runs.
+/// `from_generation` is the base that the operator specified. No operator has the intermediate file of a host
+/// replacement, so the preceding file is accepted too.
 pub fn resolve_base(
     (cluster, text): (&Cluster, &str),
     directory: &Path,
     facts: &BTreeMap<HostName, Facts>,
-    said: Option<u64>,
+    from_generation: Option<u64>,
 ) -> Result<Option<u64>, Error> {
     save_base_if_current(directory, text, latest(facts).as_ref());
     let replacing = applied(facts.values()).is_some_and(|applied| unfinished_replacements(&applied).next().is_some());
@@ -79,7 +77,7 @@ pub fn resolve_base(
             text,
             facts,
             read_base(directory).as_ref(),
-            said.or(before.map(|state| state.generation)),
+            from_generation.or(before.map(|state| state.generation)),
         )? {
             Relation::New => None,
             Relation::Same(state) | Relation::Next(state) => Some(state.generation),
@@ -87,12 +85,11 @@ pub fn resolve_base(
     )
 }
 
-/// Computes the desired state of this run.
 pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Result<DesiredState, Error> {
     save_base_if_current(&options.directory, &options.text, latest(facts).as_ref());
     let author = Some(Author { operator: options.holder.clone(), at_ms: facts::now_ms() });
-    let memory = read_base(&options.directory);
-    let relation = relate(&options.cluster, &options.text, facts, memory.as_ref(), options.from_generation)?;
+    let base = read_base(&options.directory);
+    let relation = relate(&options.cluster, &options.text, facts, base.as_ref(), options.from_generation)?;
     let (mut state, mut root) = match relation {
         Relation::New => {
             let (secrets, root) = secrets::generate(&options.cluster, OffsetDateTime::now_utc())?;
@@ -136,7 +133,7 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
         let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();
         if !lost.is_empty() {
             external_ca::plan_retirement(&mut state.secrets, false);
-            authorities::expose(&mut state.secrets, |own| own.names);
+            authorities::expose(&mut state.secrets, |engine| engine.names);
         }
         state.lost.extend(lost);
     }
@@ -150,7 +147,7 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
         let find_root = |certificate: &str| keyring::root(&options.directory, certificate);
         notes.extend(renew_intermediates(&options.cluster.name, &mut state.secrets, find_root, now));
         root = rotate(&options.cluster, &mut state.secrets, &options.rotation, find_root, now)?;
-        // Only a root that is generated after their loss is unknown to the lost hosts.
+        // The new root CA is unknown to the lost hosts, so they need no further rotation.
         if root.is_some() {
             state.lost.clear();
         }
@@ -162,12 +159,12 @@ pub fn desired_state(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) 
     }
     secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
     authorities::all()
-        .try_for_each(|own| (own.complete)(&options.cluster, &mut state.secrets, &options.passwords, now))?;
+        .try_for_each(|engine| (engine.complete)(&options.cluster, &mut state.secrets, &options.passwords, now))?;
     if let Rotation::Passwords(accounts) = &options.rotation
         && options.cluster.database.iter().flat_map(|d| d.logins()).any(|(user, _)| accounts.iter().any(|a| a == user))
     {
-        let using = options.cluster.services.iter().filter(|service| service.uses_database());
-        notes.extend(using.map(|service| Note::new("plan-service-password").with("service", &service.name)));
+        let services = options.cluster.services.iter().filter(|service| service.uses_database());
+        notes.extend(services.map(|service| Note::new("plan-service-password").with("service", &service.name)));
     }
     notes.extend(secrets::certificate_warnings(&options.cluster, &options.passwords));
     Ok(DesiredState { state, new, root, notes })
@@ -185,19 +182,19 @@ pub async fn commit(
 ) -> Result<(), Error> {
     if let Some(root) = root {
         // Save the key before any host trusts the root: without the key, the intermediate could not be renewed.
-        let outside = state
+        let external_root = state
             .secrets
             .outside
             .as_ref()
-            .filter(|outside| outside.retirement != Retirement::Due)
+            .filter(|external| external.retirement != Retirement::Due)
             .map(|it| it.root.as_str());
         options.changes.record();
-        emit_notes(options, keyring::save_root(&options.directory, &root, outside, OffsetDateTime::now_utc())?);
+        emit_notes(options, keyring::save_root(&options.directory, &root, external_root, OffsetDateTime::now_utc())?);
     }
-    let missing = state_hosts
+    let is_state_missing = state_hosts
         .iter()
         .any(|k| fleet.links.contains_key(k) && fleet_facts.facts.get(k).and_then(|f| f.state.as_ref()) != Some(state));
-    if missing {
+    if is_state_missing {
         facts::store(fleet, state_hosts, token, state).await?;
     }
     if let Some(backup) = &state.secrets.backup {
@@ -205,14 +202,14 @@ pub async fn commit(
         emit_notes(options, keyring::save_backup_key(&options.directory, backup, OffsetDateTime::now_utc())?);
     }
     save_base(&options.directory, state.generation)?;
-    let outside_root = external_ca::issuer(&state.secrets).map(|outside| outside.root.as_str());
+    let outside_root = external_ca::issuer(&state.secrets).map(|external| external.root.as_str());
     keyring::save_client_root(
         &options.directory,
         outside_root.unwrap_or(pki::first_certificate(&state.secrets.root_certificate)),
     )
 }
 
-/// Forgets the incomplete moves of hosts that have since been removed or reinstalled.
+/// Drops the incomplete address changes of hosts that have since been removed or reinstalled.
 fn forget_replaced(state: &mut ClusterState, cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) {
     state.moves.retain(|moved| {
         let host = cluster.host(&moved.name.as_str().into()).filter(|host| host.address == moved.address);

@@ -20,7 +20,8 @@ use crate::execution::steps::is_due_to_absent_hosts;
 use crate::observe::facts::{self, FACTS_TIMEOUT, FleetFacts};
 use crate::state::revision::state_hosts;
 
-/// Plans a run that later steps depend on. Unlike `apply`, which does what it can, this fails unless the run can finish.
+/// Plans a run that later steps depend on. Unlike `apply`, which skips blocked steps, this fails unless the run can
+/// finish.
 pub async fn plan_complete_run(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Plan, Error> {
     require_reachable(options, fleet, &BTreeMap::new())?;
     let plan = plan_only(options, fleet).await?.plan;
@@ -53,8 +54,8 @@ pub async fn after_removal(options: &ApplyOptions, fleet: &mut Fleet, leaving: &
     Ok(plan)
 }
 
-/// Like [`after_removal`], while only leaving hosts have the cluster `state`. The new control hosts are checked as if they
-/// had it. They have no members and no engine image yet, so the steps and their rollout cannot be judged.
+/// Like [`after_removal`], while only leaving hosts have the cluster `state`. The new control hosts are checked as if
+/// they had it. They have no members and no engine image yet, so the steps and their rollout cannot be checked.
 pub async fn before_join(
     options: &ApplyOptions,
     fleet: &mut Fleet,
@@ -79,13 +80,13 @@ pub async fn before_join(
     crate::execution::validate::validate_files(cluster, &fleet.links, &mut plan, &state.secrets).await
 }
 
-/// Projects the facts past the removal, and fails if the file would be refused then.
+/// Updates the facts as if the hosts had been removed, and fails if the file would then be refused.
 fn check_removal(cluster: &Cluster, fleet: &Fleet, seen: &mut FleetFacts, leaving: &[Host]) -> Result<(), Error> {
     preflight::project_removal(cluster, &mut seen.facts, leaving);
     refuse(preflight::after_removal(cluster, &seen.facts, leaving), fleet)
 }
 
-/// Checks the run that follows a snapshot restore. The state of the members is not judged: the restore replaces it.
+/// Checks the run that follows a snapshot restore. The state of the members is not checked: the restore replaces it.
 pub async fn after_restore(options: &ApplyOptions, fleet: &mut Fleet) -> Result<(), Error> {
     let seen = observe_with(options, fleet, &BTreeMap::new()).await?;
     refuse(preflight::after_restore(&options.cluster, &seen.facts), fleet)?;

@@ -18,7 +18,6 @@ use crate::event::Event;
 use crate::execution::context::HoldAt;
 use crate::images::engines::Source;
 
-/// What a run is asked to do.
 pub struct ApplyOptions {
     pub cluster: Cluster,
     /// The file's text, as it is committed to the control hosts.
@@ -33,15 +32,14 @@ pub struct ApplyOptions {
     pub recover_with: Option<HostName>,
     /// The source of the engines. `None` keeps the current one.
     pub engines: Option<Source>,
-    /// Whether engines from packages are to be the newest that the hosts' package sources offer.
+    /// Upgrades the engines' packages to the newest available versions.
     pub upgrade: bool,
-    /// The secrets to rotate.
     pub rotation: Rotation,
-    /// Passwords of database accounts that the operator gives.
+    /// Passwords of database accounts that the operator provides.
     pub passwords: BTreeMap<String, Secret>,
     /// The operator's identity, shown to others who find the lock held.
     pub holder: String,
-    /// For changes on this machine. The links record those on the hosts.
+    /// Records changes on this machine. The links record changes on the hosts.
     pub changes: Changes,
     pub hold: Option<HoldAt>,
     pub events: mpsc::UnboundedSender<Event>,

@@ -1,4 +1,4 @@
-//! Executes a plan in passes. Each further pass is planned from a new observation of the hosts.
+//! Executes a plan in passes. Each additional pass is planned from a new observation of the hosts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,14 +25,14 @@ const MAX_PASSES: usize = 4;
 /// Time for another host to become the primary, before a step that only the primary can execute is retried.
 const NEW_PRIMARY_DELAY: Duration = Duration::from_secs(4);
 
-/// What is left to do, and what has been done.
+/// The remaining plan, and the outcomes of the steps so far.
 pub struct Passes<'a> {
     pub options: &'a ApplyOptions,
     pub state: &'a ClusterState,
     pub fleet: &'a mut Fleet,
     pub fleet_facts: &'a mut FleetFacts,
     pub plan: Plan,
-    /// The hosts on which the selection leaves something undone.
+    /// The hosts with steps that the selection omits.
     pub partial_hosts: BTreeSet<HostName>,
     pub outcomes: BTreeMap<String, StepOutcome>,
 }
@@ -43,28 +43,29 @@ impl Passes<'_> {
         &mut self,
         run: &Arc<Run>,
         run_progress: &RunProgress,
-        between: Option<&Cluster>,
+        overlap: Option<&Cluster>,
     ) -> Result<(), Error> {
-        if let Some(between) = between
-            && !self.move_addresses(run, run_progress, between).await?
+        if let Some(overlap) = overlap
+            && !self.move_addresses(run, run_progress, overlap).await?
         {
             return Ok(());
         }
         // Keep the failures of hosts that have become unreachable, although later plans have no steps for them.
-        let mut gone = BTreeSet::new();
+        let mut unreachable_steps = BTreeSet::new();
         for pass in 1..=MAX_PASSES + 1 {
             run_progress.begin(&self.fleet.links, &self.plan).await;
-            let done = execute(Arc::clone(run), &self.plan).await;
-            let progress = done.values().any(is_done);
+            let outcomes = execute(Arc::clone(run), &self.plan).await;
+            let made_progress = outcomes.values().any(is_done);
             // Work also remains if a step only prepared for a decision that needs a new observation.
-            let open = !done.values().all(is_done) || self.plan.steps.iter().any(Step::needs_replanning);
-            let half = self.plan.steps.iter().any(|s| s.requires_next_pass() && done.get(&s.id).is_some_and(is_done));
-            self.outcomes.extend(done);
-            let passes_on = self.has_failed(&Note::is_not_primary);
-            let waited = self.has_failed(&|note| note.code == code::STEP_TIMEOUT) || passes_on;
-            let open = open && !self.has_failed(&Note::is_final);
-            let last = pass >= MAX_PASSES + usize::from(half);
-            if last || !(progress || waited) || !open || self.options.stop.is_cancelled() {
+            let has_work_left = !outcomes.values().all(is_done) || self.plan.steps.iter().any(Step::needs_replanning);
+            let needs_extra_pass =
+                self.plan.steps.iter().any(|s| s.requires_next_pass() && outcomes.get(&s.id).is_some_and(is_done));
+            self.outcomes.extend(outcomes);
+            let primary_moved = self.has_failed(&Note::is_not_primary);
+            let is_retryable = self.has_failed(&|note| note.code == code::STEP_TIMEOUT) || primary_moved;
+            let has_work_left = has_work_left && !self.has_failed(&Note::is_final);
+            let is_last_pass = pass >= MAX_PASSES + usize::from(needs_extra_pass);
+            if is_last_pass || !(made_progress || is_retryable) || !has_work_left || self.options.stop.is_cancelled() {
                 break;
             }
             if pass < MAX_PASSES && self.has_failed(&|_| true) {
@@ -73,15 +74,16 @@ impl Passes<'_> {
                     vec![Note::new("run-tries-again").with("pass", pass + 1).with("passes", MAX_PASSES)],
                 );
             }
-            if passes_on {
+            if primary_moved {
                 tokio::time::sleep(NEW_PRIMARY_DELAY).await;
             }
             // The completed steps may have unblocked others.
             let before = std::mem::take(&mut self.plan.steps);
             self.plan_again().await?;
-            gone.extend(before.into_iter().filter(|s| self.fleet.absent.contains_key(&s.host)).map(|s| s.id));
+            unreachable_steps
+                .extend(before.into_iter().filter(|s| self.fleet.absent.contains_key(&s.host)).map(|s| s.id));
             let plan = &self.plan;
-            self.outcomes.retain(|id, o| is_done(o) || gone.contains(id) || plan.step(id).is_some());
+            self.outcomes.retain(|id, o| is_done(o) || unreachable_steps.contains(id) || plan.step(id).is_some());
             if self.plan.is_empty() {
                 break;
             }
@@ -95,28 +97,28 @@ impl Passes<'_> {
         &mut self,
         run: &Arc<Run>,
         run_progress: &RunProgress,
-        between: &Cluster,
+        overlap: &Cluster,
     ) -> Result<bool, Error> {
         run_progress.begin(&self.fleet.links, &self.plan).await;
-        emit_notes(self.options, vec![Note::new("address-moves").with("endpoints", moving_endpoints(between))]);
-        let to_both = self.plan_for(between).await;
-        let done = serve_both(run, between, to_both).await;
-        if let Some(needs) = done.iter().find(|(_, o)| !is_done(o)).map(|(id, _)| id.clone()) {
-            let skipped = self.plan.steps.iter().filter(|s| !done.contains_key(&s.id)).map(|s| s.id.clone());
+        emit_notes(self.options, vec![Note::new("address-moves").with("endpoints", moving_endpoints(overlap))]);
+        let overlap_plan = self.plan_for(overlap).await;
+        let outcomes = serve_both(run, overlap, overlap_plan).await;
+        if let Some(needs) = outcomes.iter().find(|(_, o)| !is_done(o)).map(|(id, _)| id.clone()) {
+            let skipped = self.plan.steps.iter().filter(|s| !outcomes.contains_key(&s.id)).map(|s| s.id.clone());
             self.outcomes.extend(skipped.map(|id| (id, StepOutcome::Skipped { needs: needs.clone() })));
-            self.outcomes.extend(done);
+            self.outcomes.extend(outcomes);
             return Ok(false);
         }
-        self.outcomes.extend(done);
+        self.outcomes.extend(outcomes);
         self.refresh_facts().await;
         let rest = self.plan_for(&self.options.cluster).await;
-        self.outcomes.extend(leave_former_addresses(run, between, rest).await);
+        self.outcomes.extend(leave_former_addresses(run, overlap, rest).await);
         self.plan_again().await?;
         Ok(true)
     }
 
-    fn has_failed(&self, of: &dyn Fn(&Note) -> bool) -> bool {
-        self.outcomes.values().any(|o| matches!(o, StepOutcome::Failed(note) if of(note)))
+    fn has_failed(&self, predicate: &dyn Fn(&Note) -> bool) -> bool {
+        self.outcomes.values().any(|o| matches!(o, StepOutcome::Failed(note) if predicate(note)))
     }
 
     async fn refresh_facts(&mut self) {
@@ -125,9 +127,9 @@ impl Passes<'_> {
 
     async fn plan_again(&mut self) -> Result<(), Error> {
         self.refresh_facts().await;
-        let again = self.plan_for(&self.options.cluster).await;
-        validate_plan(&again)?;
-        (self.plan, self.partial_hosts) = select_steps(again, &self.options.selection);
+        let full = self.plan_for(&self.options.cluster).await;
+        validate_plan(&full)?;
+        (self.plan, self.partial_hosts) = select_steps(full, &self.options.selection);
         Ok(())
     }
 
@@ -143,11 +145,11 @@ fn is_done(outcome: &StepOutcome) -> bool {
 }
 
 /// The endpoints whose address moves.
-fn moving_endpoints(between: &Cluster) -> String {
-    between.endpoints.iter().filter(|e| e.former).map(|e| e.name.as_str()).collect::<Vec<_>>().join(", ")
+fn moving_endpoints(overlap: &Cluster) -> String {
+    overlap.endpoints.iter().filter(|e| e.former).map(|e| e.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-/// The part of a plan that was asked for, and the hosts on which that leaves something undone.
+/// Returns the selected part of a plan, and the hosts with steps that the selection omits.
 pub fn select_steps(full: Plan, selection: &Selection) -> (Plan, BTreeSet<HostName>) {
     let all: Vec<_> = full.steps.iter().map(|s| (s.id.clone(), s.host.clone())).collect();
     let plan = select(full, selection);

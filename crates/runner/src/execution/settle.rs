@@ -19,7 +19,7 @@ use crate::observe::health::Probing;
 use crate::observe::transfers::{self, Reporter};
 use crate::state::lock::release;
 
-/// After this time, the operator is told what the run waits for.
+/// The delay before the run reports what it is waiting for.
 const WAIT_NOTICE_DELAY: Duration = Duration::from_secs(2);
 const FAST_ROUND_INTERVAL: Duration = Duration::from_millis(100);
 /// Probing an unassigned address takes a second. The next round starts without waiting, and may find it assigned.
@@ -29,9 +29,9 @@ const MAX_CONCURRENT_ROUNDS: usize = 3;
 const EAGER_PERIOD: Duration = Duration::from_secs(5);
 /// How long a host may be overloaded by the services that the run has started.
 const BUSY_PERIOD: Duration = Duration::from_secs(15);
-/// Between two rounds of probes on a slow host. Continuous probing would keep it slow.
+/// The interval between probe rounds on a slow host. Continuous probing would keep it slow.
 pub(crate) const SLOW_ROUND_INTERVAL: Duration = Duration::from_secs(1);
-/// Notes of probes that got no answer in time, which a busy host can cause.
+/// The note codes of probes that timed out, which a busy host can cause.
 const TIMEOUTS: [&str; 2] = [code::PROBE_HANGS, code::UNIT_UNKNOWN];
 /// How long this machine may take to learn that a virtual IP has moved. It may also have no route to it at all.
 const ARP_GRACE: Duration = Duration::from_secs(3);
@@ -62,12 +62,12 @@ pub async fn settle(
     options: &ApplyOptions,
     fleet: &mut Fleet,
     token: u64,
-    wanted: Settle,
+    conditions: Settle,
 ) -> (Health, BTreeMap<HostName, u64>) {
-    let Settle { unchanged, timeout, mut slow_hosts, touched, moving, untouched } = wanted;
+    let Settle { unchanged, timeout, mut slow_hosts, touched, moving, untouched } = conditions;
     let probing = Probing { cluster: &options.cluster, moving: moving.as_ref() };
     let begun = Instant::now();
-    let (mut deadline, mut copied, mut healed) = (begun + timeout, false, None);
+    let (mut deadline, mut copy_announced, mut healing_progress) = (begun + timeout, false, None);
     let (links, mut released, mut announced) = (fleet.links.clone(), false, false);
     // After a run without changes, the first round also releases the lock. Hosts in `known` are not probed again.
     let probe_round = |finish: bool, first: bool, mut known: Answers| {
@@ -80,10 +80,10 @@ pub async fn settle(
                 let call = if releases { call::finish(probes, token, generation) } else { call::probe(probes) };
                 Some(call.and_then(move |reports| Some((reports, releases))))
             };
-            let asked = call_hosts(probing.cluster, links, Duration::from_secs(10), request);
-            let (answers, here) = tokio::join!(asked, probing.probe_as_client());
+            let host_replies = call_hosts(probing.cluster, links, Duration::from_secs(10), request);
+            let (answers, local_reports) = tokio::join!(host_replies, probing.probe_as_client());
             known.extend(answers);
-            (known, here)
+            (known, local_reports)
         }
     };
     let mut rounds = FuturesUnordered::from_iter([probe_round(unchanged, true, Answers::new())]);
@@ -95,21 +95,21 @@ pub async fn settle(
     let mut first_round_trips = BTreeMap::new();
     let mut progress = Reporter::new(None, |event| drop(options.events.send(event)));
     loop {
-        let eager =
+        let may_overlap =
             rounds.len() < max_rounds && begun.elapsed() < EAGER_PERIOD && (released || !unchanged) && stable.is_some();
         let next = tokio::select! {
-            Some(seen) = rounds.next() => Some(seen),
-            () = tokio::time::sleep(ROUND_INTERVAL), if eager => None,
+            Some(round) = rounds.next() => Some(round),
+            () = tokio::time::sleep(ROUND_INTERVAL), if may_overlap => None,
         };
-        let Some((answers, here)) = next else {
+        let Some((answers, local_reports)) = next else {
             rounds.push(probe_round(false, false, stable.clone().unwrap_or_default()));
             continue;
         };
         let known = stable.get_or_insert_with(|| {
             first_round_trips = fleet.round_trips();
-            let mut theirs = answers.clone();
-            theirs.retain(|host, answer| untouched.contains_key(host) && is_stable(answer));
-            theirs
+            let mut stable_replies = answers.clone();
+            stable_replies.retain(|host, answer| untouched.contains_key(host) && is_stable(answer));
+            stable_replies
         });
         // After such a long wait, the untouched hosts may be the cause, so they are probed again.
         if begun.elapsed() >= EAGER_PERIOD {
@@ -125,33 +125,36 @@ pub async fn settle(
             slow_host = slow_hosts.observe(begun.elapsed(), &reports);
             is_only_slow = slow_host.is_some() && slow_hosts.explains_timeout(&reports);
         }
-        let seen = probing.health(fleet, answers, &here);
+        let health = probing.health(fleet, answers, &local_reports);
         let part_works = touched.as_ref().is_some_and(|t| {
-            seen.components
+            health
+                .components
                 .iter()
                 .filter(|c| t.iter().any(|id| components::is_part(&c.component, id)))
                 .all(|c| c.healthy == c.total)
         });
         let works =
-            seen.settled(&options.cluster) || seen.settled_without(&options.cluster, &fleet.absent) || part_works;
-        let platform = seen.platform_wait(&options.cluster);
+            health.settled(&options.cluster) || health.settled_without(&options.cluster, &fleet.absent) || part_works;
+        let platform = health.platform_wait(&options.cluster);
         let works = works || platform == PlatformWait::Skipped;
         // A probe that timed out under the run's own load is inconclusive, even for a component that is not waited for.
-        let late = seen.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUTS.contains(&&*note.code));
-        let works = works && !(late && begun.elapsed() < BUSY_PERIOD);
-        let works = works && (!is_only_slow || seen.state == State::Healthy);
-        let unreachable = !unchanged && seen.remarks.iter().any(|note| note.code == code::ENDPOINT_NOT_FROM_HERE);
+        let has_timeouts =
+            health.components.iter().flat_map(|c| &c.notes).any(|(_, note)| TIMEOUTS.contains(&&*note.code));
+        let works = works && !(has_timeouts && begun.elapsed() < BUSY_PERIOD);
+        let works = works && (!is_only_slow || health.state == State::Healthy);
+        let unreachable = !unchanged && health.remarks.iter().any(|note| note.code == code::ENDPOINT_NOT_FROM_HERE);
         let works = works && !(unreachable && begun.elapsed() < ARP_GRACE);
         // A new replica replicates briefly before it turns out to need a full copy, so no step waits for that copy.
-        let heals = find_healing_host(&seen)
-            .filter(|(_, left)| !unchanged && healed.replace(left.clone()).as_ref() != Some(left));
-        if let Some(host) = find_copying_host(&seen)
-            .or(heals.map(|(host, _)| host))
+        let healing = find_healing_host(&health).filter(|(_, remaining)| {
+            !unchanged && healing_progress.replace(remaining.clone()).as_ref() != Some(remaining)
+        });
+        if let Some(host) = find_copying_host(&health)
+            .or(healing.map(|(host, _)| host))
             .filter(|_| !works && begun.elapsed().as_secs() < components::COPY_TIMEOUT_S)
         {
             deadline = Instant::now() + timeout;
             announced = true;
-            if !std::mem::replace(&mut copied, true) {
+            if !std::mem::replace(&mut copy_announced, true) {
                 emit_notes(options, vec![Note::new("settling-copy").with("host", host)]);
             }
         }
@@ -168,9 +171,9 @@ pub async fn settle(
             let retries = untouched
                 .keys()
                 .filter_map(|host| Some((host.clone(), links.get(host)?.round_trips() - first_round_trips.get(host)?)));
-            return (seen, retries.collect());
+            return (health, retries.collect());
         }
-        progress.update(transfers::from_health(&seen));
+        progress.update(transfers::from_health(&health));
         if let Some(host) = slow_host.filter(|_| overdue && !extended) {
             extended = true;
             let seconds = slow::MAX_EXTENDED_WAIT.saturating_sub(begun.elapsed()).as_secs();
@@ -180,7 +183,7 @@ pub async fn settle(
             announced = true;
             let seconds = timeout.as_secs();
             let note = Note::new("settling").with("seconds", seconds);
-            let note = match seen.unsettled() {
+            let note = match health.unsettled() {
                 Some((host, what)) => note.with("host", host).with_note("what", &what),
                 None => note.with("host", "none").with("what", "none"),
             };
@@ -203,13 +206,13 @@ fn is_stable(answer: &Result<Answer, Note>) -> bool {
     matches!(answer, Ok((reports, true)) if reports.iter().all(|r| r.ok) && leads(reports).is_empty())
 }
 
-/// A host that is receiving a full copy of the data. The duration depends on the data size.
-fn find_copying_host(seen: &Health) -> Option<&HostName> {
-    let mut notes = seen.components.iter().flat_map(|component| &component.notes);
+/// A host that is receiving a full copy of the data (state transfer). The duration depends on the data size.
+fn find_copying_host(health: &Health) -> Option<&HostName> {
+    let mut notes = health.components.iter().flat_map(|component| &component.notes);
     notes.find(|(_, note)| note.code == wire::COPYING).map(|(host, _)| host)
 }
 
 /// A replica that is being healed, with its progress. The wait continues as long as it makes progress.
-fn find_healing_host(seen: &Health) -> Option<&(HostName, Note)> {
-    seen.components.iter().flat_map(|component| &component.notes).find(|(_, note)| note.code == wire::HEALING)
+fn find_healing_host(health: &Health) -> Option<&(HostName, Note)> {
+    health.components.iter().flat_map(|component| &component.notes).find(|(_, note)| note.code == wire::HEALING)
 }

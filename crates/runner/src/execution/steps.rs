@@ -39,7 +39,7 @@ const NORMAL_START: Duration = Duration::from_secs(20);
 /// Time beyond a step's own limit, in which the helper can report the timeout.
 const REPLY_GRACE: Duration = Duration::from_secs(5);
 
-/// The hosts that the guard probes, by the components that a step disturbs. Finding them visits every host.
+/// Caches the hosts that the guard probes, by the components that a step disturbs. Computing them visits every host.
 type HostsToProbe = BTreeMap<String, BTreeSet<HostName>>;
 
 /// Executes the plan, and returns the outcome of every step.
@@ -52,7 +52,7 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
         receivers.insert(step.id.clone(), receiver);
     }
     let disruption_lock = Arc::new(Mutex::new(HostsToProbe::new()));
-    let identities = Arc::new(Identities::default());
+    let uuids = Arc::new(Identities::default());
     let mut windows: BTreeMap<&str, Arc<Window>> = BTreeMap::new();
     let mut tasks = JoinSet::new();
     for step in &plan.steps {
@@ -61,9 +61,9 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
         let window = windows.entry(&step.component).or_insert_with(|| Arc::new(Window::for_steps(run.links.len())));
         let window = Arc::clone(window);
         let (run, disruption_lock, step) = (Arc::clone(&run), Arc::clone(&disruption_lock), step.clone());
-        let identities = Arc::clone(&identities);
+        let uuids = Arc::clone(&uuids);
         tasks.spawn(async move {
-            let outcome = run_when_ready(&run, &step, needs, &disruption_lock, &window, &identities).await;
+            let outcome = run_when_ready(&run, &step, needs, &disruption_lock, &window, &uuids).await;
             run.emit(Event::Ended { step: step.id.clone(), outcome: outcome.clone() });
             let _ = sender.send(Some(outcome.clone()));
             (step.id, outcome)
@@ -81,7 +81,7 @@ pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome
     outcomes
 }
 
-/// After one host has reverted a component's files, reverts them on the hosts whose turn did not come. They would
+/// After one host has reverted a component's files, reverts them on the hosts whose step did not run. They would
 /// otherwise load them at their next reboot. Returns the failures.
 async fn revert_pending(run: &Run, plan: &Plan, outcomes: &BTreeMap<String, StepOutcome>) -> Vec<Note> {
     let reverted =
@@ -110,7 +110,7 @@ async fn run_when_ready(
     needs: Vec<(String, watch::Receiver<Option<StepOutcome>>)>,
     disruption_lock: &Mutex<HostsToProbe>,
     window: &Window,
-    identities: &Identities,
+    uuids: &Identities,
 ) -> StepOutcome {
     for (id, mut receiver) in needs {
         let done = match receiver.wait_for(Option::is_some).await {
@@ -124,7 +124,7 @@ async fn run_when_ready(
     if let Some(note) = &step.blocked {
         return StepOutcome::Blocked(note.clone());
     }
-    // Before the guard, whose answer would be stale after a long transfer.
+    // Upload before the guard runs, because its verdict would be stale after a long transfer.
     match run.stop.run_until_cancelled(uploads::stage(run, step)).await {
         Some(Ok(())) => {}
         Some(Err(note)) => return StepOutcome::Failed(note),
@@ -132,37 +132,37 @@ async fn run_when_ready(
     }
     // One disruptive step at a time in the cluster: the guard's verdict holds only while nothing else goes down.
     let mut disruption_lock = if step.disturbs { Some(disruption_lock.lock().await) } else { None };
-    if let Some(known) = &mut disruption_lock
-        && let Err(note) = wait_for_guard(run, step, known).await
+    if let Some(probe_hosts) = &mut disruption_lock
+        && let Err(note) = wait_for_guard(run, step, probe_hosts).await
     {
         return StepOutcome::Blocked(note);
     }
-    let outcome = Box::pin(execute_step(run, step, identities));
+    let outcome = Box::pin(execute_step(run, step, uuids));
     // A disruptive step skips the queue, in which the guard's verdict would become stale.
     if step.disturbs { outcome.await } else { window.run(outcome).await }
 }
 
 /// Evaluates the guard with fresh probes until it allows the step or the wait times out.
-async fn wait_for_guard(run: &Run, step: &Step, known: &mut HostsToProbe) -> Result<(), Note> {
-    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(GUARD_TIMEOUT));
-    let (mut last_reason, mut doubted) = (None, None);
+async fn wait_for_guard(run: &Run, step: &Step, cache: &mut HostsToProbe) -> Result<(), Note> {
+    let (started, mut slow_hosts) = (Instant::now(), SlowHosts::new(GUARD_TIMEOUT));
+    let (mut last_reason, mut inconclusive_since) = (None, None);
     let disturbed = step.disturbed(&run.cluster);
-    let mut asked =
-        known.entry(disturbed.join(" ")).or_insert_with(|| common_hosts_to_probe(&run.cluster, &disturbed)).clone();
-    asked.insert(step.host.clone());
+    let mut hosts =
+        cache.entry(disturbed.join(" ")).or_insert_with(|| common_hosts_to_probe(&run.cluster, &disturbed)).clone();
+    hosts.insert(step.host.clone());
     let mut progress = Reporter::new(Some(&step.id), |event| run.emit(event));
     loop {
         if run.stop.is_cancelled() {
             return Err(Note::new(code::RUN_STOPPED));
         }
-        let (reports, absent) = probe(run, &asked).await;
+        let (reports, absent) = probe(run, &hosts).await;
         let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
-        let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && absent.is_empty();
-        let overdue = begun.elapsed() >= GUARD_TIMEOUT && !is_slow;
-        let doubt = inconclusive_probes(seen, &step.component, &step.host);
-        doubted = doubt.as_ref().map(|_| doubted.unwrap_or_else(Instant::now));
+        let is_slow = slow_hosts.observe(started.elapsed(), &reports).is_some() && absent.is_empty();
+        let overdue = started.elapsed() >= GUARD_TIMEOUT && !is_slow;
+        let inconclusive = inconclusive_probes(seen, &step.component, &step.host);
+        inconclusive_since = inconclusive.as_ref().map(|_| inconclusive_since.unwrap_or_else(Instant::now));
         match step.disturbed_parts(&run.cluster).iter().try_for_each(|component| guard(seen, component, &step.host)) {
-            Ok(()) => match doubt.zip(doubted) {
+            Ok(()) => match inconclusive.zip(inconclusive_since) {
                 Some((note, since)) if since.elapsed() < QUORUM_LOSS_DELAY => {
                     run.report_waiting(step, note, &mut last_reason)
                 }
@@ -197,7 +197,7 @@ async fn probe(
     (partition(answers, &mut absent), absent)
 }
 
-async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOutcome {
+async fn execute_step(run: &Run, step: &Step, uuids: &Identities) -> StepOutcome {
     if run.stop.is_cancelled() {
         return StepOutcome::Blocked(Note::new(code::RUN_STOPPED));
     }
@@ -208,7 +208,7 @@ async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOu
         return StepOutcome::Failed(Note::new("host-absent").with("host", &step.host));
     };
     let now = OffsetDateTime::now_utc();
-    let fill = |resource| secrets::fill_and_issue(resource, &run.secrets, identities, now);
+    let fill = |resource| secrets::fill_and_issue(resource, &run.secrets, uuids, now);
     let filled: Result<Vec<_>, _> = step
         .resources
         .iter()
@@ -221,13 +221,13 @@ async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOu
     if let Err(error) = run.journal.write(&step.id, Outcome::Intent) {
         return StepOutcome::Failed(Note::new("journal-failed").with("error", error));
     }
-    let held = run.hold.as_ref().filter(|h| h.step == step.id).map(|h| h.point);
+    let pause = run.hold.as_ref().filter(|h| h.step == step.id).map(|h| h.point);
     run.emit(Event::Started { step: step.id.clone() });
-    if held == Some(HoldPoint::Operator) {
+    if pause == Some(HoldPoint::Operator) {
         std::future::pending::<()>().await;
     }
     let limit = Duration::from_secs(step.limit_s);
-    let act = StepRequest {
+    let request = StepRequest {
         cluster: run.cluster.name.clone(),
         run: run.journal.run.clone(),
         step: step.id.clone(),
@@ -236,13 +236,13 @@ async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOu
         awaits: step.awaits.clone(),
         rolls_back: step.rolls_back(),
         timeout_ms: step.limit_s * 1000,
-        hold: match held {
+        hold: match pause {
             Some(HoldPoint::Helper(hold)) => Some(hold),
             _ => None,
         },
     };
-    let acted = link.call(call::act(act), limit + REPLY_GRACE);
-    let answer = await_with_progress(run, step, link, acted).await;
+    let reply = link.call(call::act(request), limit + REPLY_GRACE);
+    let answer = await_with_progress(run, step, link, reply).await;
     if let Ok(result) = &answer {
         for warning in &result.warnings {
             run.emit(Event::Noted { note: validate::validate_on_host(&step.host, warning) });
@@ -276,15 +276,15 @@ async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOu
 }
 
 /// Waits for a step's result, and meanwhile reports the awaited probe that still fails.
-async fn await_with_progress<T>(run: &Run, step: &Step, link: &Link, acted: impl Future<Output = T>) -> T {
-    let mut acted = std::pin::pin!(acted);
+async fn await_with_progress<T>(run: &Run, step: &Step, link: &Link, reply: impl Future<Output = T>) -> T {
+    let mut reply = std::pin::pin!(reply);
     let started = Instant::now();
     let mut last_reason = None;
     let mut progress = Reporter::new(Some(&step.id), |event| run.emit(event));
     loop {
         tokio::select! {
             biased;
-            result = &mut acted => return result,
+            result = &mut reply => return result,
             awaited = probe_awaited(run, step, link) => if let Some((failure, transfers)) = awaited {
                 // A running transfer explains the failing probe.
                 if let Some(note) = failure.filter(|_| transfers.is_empty()) {
@@ -296,14 +296,14 @@ async fn await_with_progress<T>(run: &Run, step: &Step, link: &Link, acted: impl
     }
 }
 
-/// After a pause, returns the first failure of the awaited probes, and the transfers behind it.
+/// After a pause, returns the first failure of the awaited probes, and the transfers that explain it.
 async fn probe_awaited(run: &Run, step: &Step, link: &Link) -> Option<(Option<Note>, Vec<Note>)> {
     tokio::time::sleep(WAIT_REPORT_INTERVAL).await;
     if step.awaits.is_empty() {
         return None;
     }
     let seen = link.call(call::probe(step.awaits.clone()), WAIT_REPORT_INTERVAL).await.ok()?;
-    // The other hosts know the total. They are probed only during a transfer, so that an ordinary start costs them nothing.
+    // Only the other hosts know the total size. They are probed only during a transfer, to avoid load.
     let receiving = seen.iter().find(|report| Transfer::in_readings(&report.readings).next().is_some());
     let mut transfers = match receiving {
         Some(report) => transfers::probe(&run.cluster, &run.links, |_, component| component == report.component).await,

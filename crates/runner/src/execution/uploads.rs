@@ -18,9 +18,9 @@ use crate::connection::call;
 use crate::connection::link::Link;
 use crate::execution::context::Run;
 
-/// For one chunk on a slow line, or for hashing all files on a slow disk.
+/// Long enough for one chunk on a slow link, or for hashing all files on a slow disk.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(300);
-/// Files in flight, so that many small ones do not cost a round trip each.
+/// Files are uploaded in parallel, so that many small ones do not cost a round trip each.
 const MAX_PARALLEL_UPLOADS: usize = 8;
 
 struct Transfer<'a> {
@@ -37,7 +37,7 @@ enum Origin<'a> {
     Host(&'a Link),
 }
 
-/// Stages what the host lacks. Nothing that the service reads is changed.
+/// Uploads the files that the host lacks to its staging area. The service's current files are not changed.
 pub(crate) async fn stage(run: &Run, step: &Step) -> Result<(), Note> {
     // The step itself reports an unreachable host.
     let Some(to) = run.links.get(&step.host) else { return Ok(()) };
@@ -51,10 +51,10 @@ pub(crate) async fn stage(run: &Run, step: &Step) -> Result<(), Note> {
         return Ok(());
     }
     let wanted = files.iter().map(|file| (file.path.to_owned(), file.digest.clone())).collect();
-    let lacking = to.call(call::upload_begin(run.token, wanted), REQUEST_TIMEOUT).await?;
-    let lacking: Vec<_> = lacking.iter().filter_map(|digest| files.iter().find(|file| file.digest == digest)).collect();
+    let missing = to.call(call::upload_begin(run.token, wanted), REQUEST_TIMEOUT).await?;
+    let missing: Vec<_> = missing.iter().filter_map(|digest| files.iter().find(|file| file.digest == digest)).collect();
     let local = local_files(&run.cluster);
-    for batch in lacking.chunks(MAX_PARALLEL_UPLOADS) {
+    for batch in missing.chunks(MAX_PARALLEL_UPLOADS) {
         let transfers: Vec<_> = batch.iter().map(|file| file.send(local.get(file.digest.hex()))).collect();
         try_join_all(transfers).await?;
     }
@@ -79,7 +79,7 @@ impl Transfer<'_> {
     async fn send(&self, local: Option<&PathBuf>) -> Result<(), Note> {
         let path = self.path.display();
         if let Some(local) = local {
-            let failed = |why| Note::new("upload-failed").with("path", local.display()).with_note("why", &why);
+            let failed = |error| Note::new("upload-failed").with("path", local.display()).with_note("why", &error);
             return self.copy(Origin::Local(local)).await.map_err(failed);
         }
         let services = self.run.cluster.services.iter().filter(|service| service.hosts().contains(&self.to.host));
@@ -88,37 +88,39 @@ impl Transfer<'_> {
         peers.sort_unstable();
         peers.dedup();
         // The receiver verifies the digest, so a host with another version only costs time.
-        let mut why = Note::new("upload-no-peer");
+        let mut error = Note::new("upload-no-peer");
         for peer in peers {
             let Some(link) = self.run.links.get(peer) else { continue };
             match self.copy(Origin::Host(link)).await {
                 Ok(()) => return Ok(()),
-                Err(note) => why = note,
+                Err(note) => error = note,
             }
         }
-        Err(Note::new("upload-unavailable").with("path", path).with_note("why", &why))
+        Err(Note::new("upload-unavailable").with("path", path).with_note("why", &error))
     }
 
     async fn copy(&self, origin: Origin<'_>) -> Result<(), Note> {
         // An empty file has one chunk too.
-        for at in (0..self.size.div_ceil(CHUNK).max(1)).map(|number| number * CHUNK) {
+        for offset in (0..self.size.div_ceil(CHUNK).max(1)).map(|number| number * CHUNK) {
             let data = match origin {
-                Origin::Local(path) => read_chunk(path, at).map_err(|error| {
+                Origin::Local(path) => read_chunk(path, offset).map_err(|error| {
                     Note::new("source-unreadable").with("path", path.display()).with("error", error)
                 })?,
-                Origin::Host(link) => link.call(call::upload_read(self.path.to_owned(), at), REQUEST_TIMEOUT).await?,
+                Origin::Host(link) => {
+                    link.call(call::upload_read(self.path.to_owned(), offset), REQUEST_TIMEOUT).await?
+                }
             };
             self.to
-                .call(call::upload_put(self.run.token, self.digest.clone(), self.size, at, data), REQUEST_TIMEOUT)
+                .call(call::upload_put(self.run.token, self.digest.clone(), self.size, offset, data), REQUEST_TIMEOUT)
                 .await?;
         }
         Ok(())
     }
 }
 
-fn read_chunk(path: &Path, at: u64) -> io::Result<String> {
+fn read_chunk(path: &Path, offset: u64) -> io::Result<String> {
     let (mut file, mut data) = (std::fs::File::open(path)?, Vec::new());
-    file.seek(SeekFrom::Start(at))?;
+    file.seek(SeekFrom::Start(offset))?;
     file.take(CHUNK).read_to_end(&mut data)?;
     Ok(STANDARD.encode(data))
 }

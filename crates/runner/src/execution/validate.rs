@@ -1,4 +1,4 @@
-//! Keeps a configuration that does not work off the hosts by validating it before a run.
+//! Validates configuration files before a run, so that an invalid one is never deployed.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -18,15 +18,15 @@ use crate::credentials::secrets::{self, Identities};
 
 pub(crate) const VALIDATION_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Has the engines on each host check the files that a plan would write. Changes no host. The plan gets a
-/// warning for each validator that cannot run.
+/// Runs the engines' validators on the files that a plan would write. Changes no host. The plan gets a warning for each
+/// validator that cannot run.
 pub async fn validate_files(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
     plan: &mut Plan,
     secrets: &ClusterSecrets,
 ) -> Result<(), Error> {
-    let (identities, now) = (Identities::default(), OffsetDateTime::now_utc());
+    let (uuids, now) = (Identities::default(), OffsetDateTime::now_utc());
     let mut steps: BTreeMap<HostName, Vec<Vec<Resource>>> = BTreeMap::new();
     // A validator may need a package or account that its step creates. The step then runs it, before it writes files.
     let installs =
@@ -34,7 +34,7 @@ pub async fn validate_files(
     for step in plan.steps.iter().filter(|step| !installs(step)) {
         let covered = step.resources.iter().filter(|r| validators::is_validated(r));
         let filled: Vec<_> =
-            covered.map(|r| secrets::fill_and_issue(r, secrets, &identities, now)).collect::<Result<_, _>>()?;
+            covered.map(|r| secrets::fill_and_issue(r, secrets, &uuids, now)).collect::<Result<_, _>>()?;
         if !filled.is_empty() {
             steps.entry(step.host.clone()).or_default().push(filled);
         }
@@ -67,11 +67,12 @@ pub(crate) fn validate_on_host(host: &HostName, warning: &Note) -> Note {
     Note::new("plan-on-host").with("host", host).with_note("warning", warning)
 }
 
-/// If the rejected file is a gateway certificate, names the operator's own files. Also names a weak signature or key,
-/// for which HAProxy reports only that it cannot load the certificate.
-fn explain_certificate(cluster: &Cluster, secrets: &ClusterSecrets, why: Note) -> Note {
-    let rejected = cluster.endpoints.iter().find(|e| why.args.get("file") == Some(&components::gateway_certificate(e)));
-    let Some(site) = rejected.and_then(model::Endpoint::site_certificate) else { return why };
+/// If the rejected file is a gateway certificate, adds the paths of the operator's files. Also reports a weak signature
+/// or key, for which HAProxy reports only that it cannot load the certificate.
+fn explain_certificate(cluster: &Cluster, secrets: &ClusterSecrets, error: Note) -> Note {
+    let rejected =
+        cluster.endpoints.iter().find(|e| error.args.get("file") == Some(&components::gateway_certificate(e)));
+    let Some(site) = rejected.and_then(model::Endpoint::site_certificate) else { return error };
     let chain = secrets.passwords.get(&site.secrets()[0]);
     let problems = chain.map(|pem| pki::client_problems(pem.expose(), OffsetDateTime::now_utc())).unwrap_or_default();
     let note =
@@ -79,5 +80,5 @@ fn explain_certificate(cluster: &Cluster, secrets: &ClusterSecrets, why: Note) -
             Some(weakness) => Note::new("tls-refused-weak").with_note("weakness", weakness),
             None => Note::new(code::TLS_REFUSED),
         };
-    note.with("certificate", site.certificate.display()).with("key", site.key.display()).with_note("why", &why)
+    note.with("certificate", site.certificate.display()).with("key", site.key.display()).with_note("why", &error)
 }

@@ -1,4 +1,4 @@
-//! Changes virtual IPs: the new address serves alongside the old one before any name points to it.
+//! Changes virtual IPs: the new address serves alongside the old one before any DNS name points to it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use crate::event::StepOutcome;
 use crate::execution::context::Run;
 use crate::execution::steps::execute;
 
-/// For a new address to be assigned to a host and to answer.
+/// How long a new address may take to be assigned to a host and to respond.
 const NEW_ADDRESS_TIMEOUT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const HANG_UP_TIMEOUT: Duration = Duration::from_secs(5);
@@ -33,7 +33,7 @@ pub fn transition_cluster<'p>(
     overlap_cluster(&previous_if_unfinished(state.previous.as_deref(), state.generation, hosts)?, cluster)
 }
 
-/// Whether names still point to the addresses of the `previous` file, and `cluster` changes those addresses. This
+/// Whether DNS names still point to the addresses of the `previous` file, and `cluster` changes those addresses. This
 /// happens if the latest file (`generation`) was not completed. The addresses must then be served until names point to
 /// the newest ones.
 pub fn names_use_former_addresses<'p>(
@@ -46,16 +46,16 @@ pub fn names_use_former_addresses<'p>(
         .is_some_and(|previous| overlap_cluster(&previous, cluster).is_some())
 }
 
-/// Executes the steps that serve both addresses, and waits until the new ones answer. `full` is the plan for `between`.
-pub async fn serve_both(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
-    let plan = select(full, &overlap_steps(between));
+/// Executes the steps that serve both addresses, and waits until the new ones answer. `full` is the plan for `overlap`.
+pub async fn serve_both(run: &Arc<Run>, overlap: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
+    let plan = select(full, &overlap_steps(overlap));
     if !check::check(&plan).is_empty() {
         // The main plan then runs without a transition.
         return BTreeMap::new();
     }
     let mut outcomes = execute(Arc::clone(run), &plan).await;
     if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }))
-        && let Some(note) = wait_for_new_addresses(run, between).await
+        && let Some(note) = wait_for_new_addresses(run, overlap).await
         && let Some(last) = plan.steps.last()
     {
         outcomes.insert(last.id.clone(), StepOutcome::Failed(note));
@@ -63,16 +63,16 @@ pub async fn serve_both(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeM
     outcomes
 }
 
-/// Points the names to the new addresses, and then closes the connections at the former ones while these are still
+/// Points the DNS names to the new addresses, and then closes the connections at the former ones while these are still
 /// assigned. Once an address is gone, its clients would hang until they time out. `full` is the plan for the new file.
-pub async fn leave_former_addresses(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
-    let plan = select(full, &redirect_steps(between));
+pub async fn leave_former_addresses(run: &Arc<Run>, overlap: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
+    let plan = select(full, &redirect_steps(overlap));
     if !check::check(&plan).is_empty() {
         return BTreeMap::new();
     }
     let outcomes = execute(Arc::clone(run), &plan).await;
     if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. })) {
-        for (_, vip) in between.vips().filter(|(endpoint, _)| endpoint.former) {
+        for (_, vip) in overlap.vips().filter(|(endpoint, _)| endpoint.former) {
             // Failures are ignored: the host releases the address anyway.
             call_each(&run.links, HANG_UP_TIMEOUT, |_| Some(call::close_connections_to(run.token, vip.address))).await;
         }
@@ -80,20 +80,20 @@ pub async fn leave_former_addresses(run: &Arc<Run>, between: &Cluster, full: Pla
     outcomes
 }
 
-/// Waits until each new address answers on at least one host. Returns the failure if one does not.
-async fn wait_for_new_addresses(run: &Run, between: &Cluster) -> Option<Note> {
-    let moves = |name: &str| between.endpoints.iter().any(|e| e.former && e.name == name);
-    let published = components::published(between).into_iter();
-    let mut open: Vec<Probe> =
+/// Waits until each new address responds on at least one host. Returns the failure if one does not.
+async fn wait_for_new_addresses(run: &Run, overlap: &Cluster) -> Option<Note> {
+    let moves = |name: &str| overlap.endpoints.iter().any(|e| e.former && e.name == name);
+    let published = components::published(overlap).into_iter();
+    let mut pending: Vec<Probe> =
         published.filter(|p| !p.endpoint.former && moves(&p.endpoint.name)).map(|p| p.probe).collect();
     let retry = Retry::new(NEW_ADDRESS_TIMEOUT, POLL_INTERVAL);
     loop {
-        let answers = call_each(&run.links, POLL_INTERVAL * 20, |_| Some(call::probe(open.clone()))).await;
+        let answers = call_each(&run.links, POLL_INTERVAL * 20, |_| Some(call::probe(pending.clone()))).await;
         let reports: Vec<_> = answers.into_values().flatten().flatten().collect();
-        open.retain(|probe| !reports.iter().any(|r| r.name == probe.name && r.ok));
-        let still = open.first()?;
+        pending.retain(|probe| !reports.iter().any(|r| r.name == probe.name && r.ok));
+        let first_pending = pending.first()?;
         if run.stop.is_cancelled() || !retry.pause_async().await {
-            let seen = reports.into_iter().find(|r| r.name == still.name).and_then(|r| r.note);
+            let seen = reports.into_iter().find(|r| r.name == first_pending.name).and_then(|r| r.note);
             return Some(seen.unwrap_or_else(|| Note::new(code::RUN_STOPPED)));
         }
     }
@@ -104,15 +104,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_address_that_names_point_to_is_kept_over_two_moves() {
+    fn the_vip_in_dns_is_retained_across_two_vip_changes() {
         let text = |last: &str| model::preset(model::Preset::ThreeNode).replace("10.88.0.101", last);
         let newest = model::parse(&text("10.88.0.131")).unwrap();
         let kept = |previous: &str, reached: u64| {
             let hosts = [Progress { generation: Some(reached), begun: None }];
             names_use_former_addresses(&newest, Some(&text(previous)), 2, hosts.iter())
         };
-        assert!(kept("10.88.0.101", 1), "the move of generation 2 was cut off");
-        assert!(!kept("10.88.0.101", 2), "names point to what generation 2 has");
-        assert!(!kept("10.88.0.131", 1), "it is taken back");
+        assert!(kept("10.88.0.101", 1), "generation 2 was interrupted");
+        assert!(!kept("10.88.0.101", 2), "DNS points to the VIP of generation 2");
+        assert!(!kept("10.88.0.131", 1), "the change is reverted");
     }
 }

@@ -1,9 +1,10 @@
 //! Copies the deployed engine image from one host to others when the operator does not have the image file.
 //!
-//! Hosts keep only the unpacked image, so the signature of the file cannot be checked again. A copy is checked
-//! against the content digest in the cluster state instead, so any host can be the source: in a mixed cluster, no control
-//! host may have the right architecture. Images of earlier releases have no such digest, and are copied only from a host
-//! that stores the cluster state, and is already trusted with the CA key. A cluster file that pins a signer allows no copy.
+//! Hosts keep only the unpacked image, so the signature of the file cannot be checked again. A copy is checked against
+//! the content digest in the cluster state instead, so any host can be the source: in a mixed cluster, the control
+//! hosts may all have another architecture. Images of earlier releases have no such digest, and are copied only from a
+//! host that stores the cluster state, and is already trusted with the CA key. A cluster file that pins a signer allows
+//! no copy.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -103,17 +104,17 @@ impl ImageCopy {
     async fn download(&self, path: &Path, stop: &CancellationToken) -> Result<(String, u64), Error> {
         let failed = |source| Error::File { what: "cannot write", path: path.to_owned(), source };
         let mut file = File::options().create(true).truncate(true).read(true).write(true).open(path).map_err(failed)?;
-        let mut at = 0;
+        let mut offset = 0;
         while !stop.is_cancelled() {
             let host = &self.source.host;
-            let chunk = self.source.call(call::image_export(self.digest.clone(), at), CHUNK_TIMEOUT).await;
+            let chunk = self.source.call(call::image_export(self.digest.clone(), offset), CHUNK_TIMEOUT).await;
             let chunk = chunk.map_err(|note| Error::AtHost { host: host.clone(), note })?;
             let chunk = STANDARD.decode(chunk).map_err(|_| Note::new("host-answer").with("host", host))?;
             if chunk.is_empty() {
                 break;
             }
             file.write_all(&chunk).map_err(failed)?;
-            at += chunk.len() as u64;
+            offset += chunk.len() as u64;
         }
         let (checksum, size) = file.rewind().and_then(|()| net::hash::digest_reader(&mut file)).map_err(failed)?;
         Ok((checksum.hex().to_owned(), size))

@@ -70,27 +70,27 @@ pub(crate) fn assign<'a>(
 const EARLY_UPLOAD_TIMEOUT: u64 = 100 << 20;
 
 /// Uploads the files in parallel to all hosts that lack them, and resumes interrupted uploads. A failure on any host
-/// ends the run. If an upload is needed, `tell` is called with the size of the largest file.
+/// ends the run. If an upload is needed, `on_start` is called with the size of the largest file.
 pub(crate) async fn upload_images(
     assigned: &[(Link, &ImageFile)],
     stop: &CancellationToken,
-    tell: impl FnOnce(u64),
+    on_start: impl FnOnce(u64),
 ) -> Result<(), Error> {
     let mut queries = Vec::new();
-    for (link, carried) in assigned {
-        queries.push(stored_on(link, carried));
+    for (link, file) in assigned {
+        queries.push(stored_on(link, file));
     }
     let answers = join_all(queries).await;
     let (mut tasks, mut largest) = (JoinSet::new(), None);
-    for ((link, carried), answer) in assigned.iter().zip(answers) {
+    for ((link, file), answer) in assigned.iter().zip(answers) {
         if !matches!(answer, Ok((_, true))) {
-            largest = largest.max(Some(carried.bytes));
-            let (link, carried, stop) = (link.clone(), ImageFile::clone(carried), stop.clone());
-            tasks.spawn(async move { (link.host.clone(), send(&link, &carried, &stop).await) });
+            largest = largest.max(Some(file.bytes));
+            let (link, file, stop) = (link.clone(), ImageFile::clone(file), stop.clone());
+            tasks.spawn(async move { (link.host.clone(), send(&link, &file, &stop).await) });
         }
     }
     if let Some(bytes) = largest {
-        tell(bytes);
+        on_start(bytes);
     }
     while let Some(joined) = tasks.join_next().await {
         if stop.is_cancelled() {
@@ -103,7 +103,7 @@ pub(crate) async fn upload_images(
     Ok(())
 }
 
-/// The copies between hosts that a plan needs for the images that this machine cannot send. Fails if no host can supply one.
+/// Plans host-to-host copies of the images that this machine cannot upload. Fails if no host can supply an image.
 pub(crate) async fn plan_image_copies(
     links: &BTreeMap<HostName, Link>,
     plan: &Plan,
@@ -111,19 +111,19 @@ pub(crate) async fn plan_image_copies(
     source: Option<&Source>,
     signer: Option<&str>,
 ) -> Result<Vec<ImageCopy>, Error> {
-    let mut wanting: BTreeMap<&str, Vec<HostName>> = BTreeMap::new();
+    let mut hosts_by_digest: BTreeMap<&str, Vec<HostName>> = BTreeMap::new();
     for step in &plan.steps {
         for resource in &step.resources {
             if let Resource::Package { image: Some(digest), .. } = resource
                 && step.changes.iter().any(|change| change.key == resource.key())
             {
-                wanting.entry(digest.as_str()).or_default().push(step.host.clone());
+                hosts_by_digest.entry(digest.as_str()).or_default().push(step.host.clone());
             }
         }
     }
     let mut copies = Vec::new();
     for image in without_file(images, source) {
-        if let Some(hosts) = wanting.get(image.digest.as_str()) {
+        if let Some(hosts) = hosts_by_digest.get(image.digest.as_str()) {
             copies.extend(ImageCopy::plan(links, hosts, image, signer).await?);
         }
     }
@@ -171,8 +171,8 @@ pub async fn provide_images(
 pub(crate) async fn upload_during<T>(assigned: Vec<(Link, &ImageFile)>, preflight: impl Future<Output = T>) -> T {
     let (end, ended) = watch::channel(false);
     let mut uploads = Vec::new();
-    for (link, carried) in &assigned {
-        uploads.push(send_ahead(link, carried, &ended));
+    for (link, file) in &assigned {
+        uploads.push(send_ahead(link, file, &ended));
     }
     // Upload errors are ignored here. They are reported when the rest is sent.
     tokio::join!(
@@ -184,22 +184,22 @@ pub(crate) async fn upload_during<T>(assigned: Vec<(Link, &ImageFile)>, prefligh
     .0
 }
 
-async fn send_ahead(link: &Link, carried: &ImageFile, ended: &watch::Receiver<bool>) -> Result<(), Note> {
-    let mut at = 0;
-    let has_nothing = stored_on(link, carried).await? == (0, false);
-    while has_nothing && at < carried.bytes.min(EARLY_UPLOAD_TIMEOUT) && !*ended.borrow() {
-        (at, _) = Upload::of(carried).send_chunk(link, at, true).await?;
+async fn send_ahead(link: &Link, file: &ImageFile, ended: &watch::Receiver<bool>) -> Result<(), Note> {
+    let mut offset = 0;
+    let has_nothing = stored_on(link, file).await? == (0, false);
+    while has_nothing && offset < file.bytes.min(EARLY_UPLOAD_TIMEOUT) && !*ended.borrow() {
+        (offset, _) = Upload::of(file).send_chunk(link, offset, true).await?;
     }
     Ok(())
 }
 
-async fn send(link: &Link, carried: &ImageFile, stop: &CancellationToken) -> Result<(), Note> {
-    match stored_on(link, carried).await? {
+async fn send(link: &Link, file: &ImageFile, stop: &CancellationToken) -> Result<(), Note> {
+    match stored_on(link, file).await? {
         (_, true) => Ok(()),
-        (at, false) => Upload::of(carried).send_from(link, if at > carried.bytes { 0 } else { at }, stop).await,
+        (offset, false) => Upload::of(file).send_from(link, if offset > file.bytes { 0 } else { offset }, stop).await,
     }
 }
 
-async fn stored_on(link: &Link, carried: &ImageFile) -> Result<(u64, bool), Note> {
-    link.call(call::image_held(carried.image.digest.clone()), CHUNK_TIMEOUT).await
+async fn stored_on(link: &Link, file: &ImageFile) -> Result<(u64, bool), Note> {
+    link.call(call::image_held(file.image.digest.clone()), CHUNK_TIMEOUT).await
 }

@@ -26,10 +26,10 @@ pub(crate) fn choose(
         return Err(note.clone().into());
     }
     notes.extend(missing.iter().map(|note| Note { code: "engines-kept".to_owned(), ..note.clone() }));
-    let given: Vec<_> = engines::files(source).iter().map(|file| &file.image).collect();
+    let provided: Vec<_> = engines::files(source).iter().map(|file| &file.image).collect();
     let mut warnings = BTreeSet::new();
-    for image in &given {
-        // The first image of an architecture joins the data and the trust of the others.
+    for image in &provided {
+        // The first image of a new architecture must match the data versions and the signer of the other architectures.
         let before = stored.map(|stored| stored.nearest(image.architecture));
         if let Some(note) = signer_refusal(before, cluster.signer(), image) {
             return Err(note.into());
@@ -44,7 +44,7 @@ pub(crate) fn choose(
         }
     }
     notes.extend(warnings);
-    let images = select_images(cluster, facts, stored, &given)?;
+    let images = select_images(cluster, facts, stored, &provided)?;
     match images.as_ref().and_then(|images| first_image_refusal(cluster, facts, images)) {
         Some((host, note)) => Err(Error::AtHost { host, note }),
         None => Ok(images),

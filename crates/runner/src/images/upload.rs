@@ -13,9 +13,9 @@ use crate::connection::call;
 use crate::connection::link::Link;
 
 const CHUNK_SIZE: u64 = 4 << 20;
-/// For one chunk. The reply to the last chunk comes only after the image is unpacked.
+/// The reply to the last chunk arrives only after the image is unpacked.
 pub(crate) const CHUNK_TIMEOUT: Duration = Duration::from_secs(600);
-/// For requests that only read state.
+/// Applies to requests that only read state.
 pub(crate) const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A local file that unpacks to the image with this digest.
@@ -27,25 +27,25 @@ pub(crate) struct Upload<'a> {
 }
 
 impl<'a> Upload<'a> {
-    pub fn of(carried: &'a ImageFile) -> Self {
-        let digest = &carried.image.digest;
-        Self { digest, checksum: digest, path: &carried.path, size: carried.bytes }
+    pub fn of(file: &'a ImageFile) -> Self {
+        let digest = &file.image.digest;
+        Self { digest, checksum: digest, path: &file.path, size: file.bytes }
     }
 
-    pub async fn send_from(&self, link: &Link, mut at: u64, stop: &CancellationToken) -> Result<(), Note> {
-        let mut whole = false;
-        while !whole && !stop.is_cancelled() {
-            (at, whole) = self.send_chunk(link, at, false).await?;
+    pub async fn send_from(&self, link: &Link, mut offset: u64, stop: &CancellationToken) -> Result<(), Note> {
+        let mut is_complete = false;
+        while !is_complete && !stop.is_cancelled() {
+            (offset, is_complete) = self.send_chunk(link, offset, false).await?;
         }
         Ok(())
     }
 
-    pub async fn send_chunk(&self, link: &Link, at: u64, ahead: bool) -> Result<(u64, bool), Note> {
-        let mut data = vec![0; self.size.saturating_sub(at).min(CHUNK_SIZE) as usize];
-        File::open(self.path).and_then(|file| file.read_exact_at(&mut data, at)).map_err(|error| {
+    pub async fn send_chunk(&self, link: &Link, offset: u64, ahead: bool) -> Result<(u64, bool), Note> {
+        let mut data = vec![0; self.size.saturating_sub(offset).min(CHUNK_SIZE) as usize];
+        File::open(self.path).and_then(|file| file.read_exact_at(&mut data, offset)).map_err(|error| {
             Note::new("engines-failed").with("error", format!("cannot read {}: {error}", self.path.display()))
         })?;
         let (digest, checksum) = (self.digest.to_owned(), self.checksum.to_owned());
-        link.call(call::image_put(digest, checksum, self.size, at, ahead, data), CHUNK_TIMEOUT).await
+        link.call(call::image_put(digest, checksum, self.size, offset, ahead, data), CHUNK_TIMEOUT).await
     }
 }

@@ -28,7 +28,7 @@ pub(crate) async fn component_checks(cluster: &Cluster, fleet: &Fleet) -> Vec<Ch
 
 /// `None` if the check does not apply, or if no host could run it. The hosts' own probes then show why.
 async fn check(component: &dyn Component, links: &[&Link], name: &'static str, probe: Probe) -> Option<Check> {
-    let mut seen = None;
+    let mut result = None;
     for link in links.iter().cycle().take(TRIES) {
         let Ok(mut reports) = link.call(call::probe(vec![probe.clone()]), PROBE_TIMEOUT).await else { continue };
         let Some(report) = reports.pop().filter(|report| report.ok) else { continue };
@@ -38,10 +38,10 @@ async fn check(component: &dyn Component, links: &[&Link], name: &'static str, p
         let fault = report.note.clone().map(|note| (link.host.clone(), note));
         let remark = component.monitoring().status_remark(&SurveyReports::from([(link.host.clone(), report)]));
         let passed = fault.is_none();
-        seen = Check::of(name, [fault]).map(|check| Check { remark, ..check });
+        result = Check::of(name, [fault]).map(|check| Check { remark, ..check });
         if passed {
             break;
         }
     }
-    seen
+    result
 }

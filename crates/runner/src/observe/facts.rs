@@ -19,24 +19,23 @@ use crate::observe::clock_skew::{self, Offset};
 
 /// A host that has not answered by then is treated as lost.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
-/// For the facts of all hosts.
 pub const FACTS_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// What one pass over all hosts saw.
+/// The facts and clock offsets of all reachable hosts.
 pub struct FleetFacts {
     pub facts: BTreeMap<HostName, Facts>,
-    /// Clock of each host minus ours, in milliseconds.
+    /// Each host's clock minus this machine's, in milliseconds.
     pub skew_ms: BTreeMap<HostName, i64>,
 }
 
-/// Asks every connected host for its facts; `more` adds queries of the caller's own.
+/// Collects the facts of every connected host. `extra_queries` adds the caller's queries.
 pub async fn collect(
     cluster: &Cluster,
     fleet: &mut Fleet,
     limit: Duration,
-    more: impl Fn(&model::Host) -> Vec<FactQuery>,
+    extra_queries: impl Fn(&model::Host) -> Vec<FactQuery>,
 ) -> FleetFacts {
-    let answers = request_facts(cluster, &fleet.links, limit, more).await;
+    let answers = request_facts(cluster, &fleet.links, limit, extra_queries).await;
     from_replies(fleet, answers)
 }
 
@@ -45,17 +44,17 @@ pub struct FactReplies {
     replies: Replies<(Facts, Offset)>,
 }
 
-/// Asks these hosts for their facts, and for what `more` adds.
+/// Like [`collect`], but only for `links`, and returns the raw replies.
 pub async fn request_facts(
     cluster: &Cluster,
     links: &BTreeMap<HostName, Link>,
     limit: Duration,
-    more: impl Fn(&model::Host) -> Vec<FactQuery>,
+    extra_queries: impl Fn(&model::Host) -> Vec<FactQuery>,
 ) -> FactReplies {
     let (sent, clock) = (Instant::now(), now_ms());
     let replies = call_hosts(cluster, links, limit, |host| {
         let mut queries = planner::desired::queries(cluster, host);
-        queries.extend(more(host));
+        queries.extend(extra_queries(host));
         Some(call::facts(queries).and_then(move |facts| {
             let received = clock.saturating_add(i64::try_from(sent.elapsed().as_millis()).unwrap_or(i64::MAX));
             let offset = Offset::new(clock, facts.worked_ms, facts.clock_ms, received);
@@ -78,7 +77,7 @@ pub fn now_ms() -> i64 {
     i64::try_from(OffsetDateTime::now_utc().unix_timestamp_nanos() / 1_000_000).unwrap_or(i64::MAX)
 }
 
-/// Compares every reached host with the file; with `lock`, takes the run lock in the same round trip.
+/// Compares every reachable host with the file. With `lock`, it takes the run lock in the same round trip.
 pub async fn compare(
     cluster: &Cluster,
     fleet: &mut Fleet,
@@ -87,23 +86,23 @@ pub async fn compare(
     (recover_with, supply): (Option<&HostName>, Supply<'_>),
     lock: Option<&(dyn Fn(&HostName) -> LockRequest + Sync)>,
 ) -> (Plan, BTreeMap<HostName, LockGrant>) {
-    let wanted = planner::desired::per_host(&planner::desired::parts(cluster, facts, recover_with, supply));
+    let desired = planner::desired::per_host(&planner::desired::parts(cluster, facts, recover_with, supply));
     let answers = fleet
         .call_all(REQUEST_TIMEOUT, |host| {
-            let resources = wanted.get(host).map(Vec::as_slice).unwrap_or_default();
+            let resources = desired.get(host).map(Vec::as_slice).unwrap_or_default();
             let filled = resources.iter().map(|r| secrets::fill(r, &state.secrets));
             let filled = filled.map(|r| components::attach_inputs(r, cluster, &state.secrets.passwords)).collect();
             Some(call::observe(filled, lock.map(|l| l(host))))
         })
         .await;
-    drop(wanted);
+    drop(desired);
     let mut observed: BTreeMap<HostName, Vec<Comparison>> = BTreeMap::new();
     let mut grants = BTreeMap::new();
     for (host, (seen, lock)) in fleet.require(answers) {
         grants.extend(lock.map(|l| (host.clone(), l)));
         observed.insert(host, seen);
     }
-    // A host lost between the two round trips is planned for as absent.
+    // A host lost between the two round trips is treated as absent.
     let facts: BTreeMap<_, _> =
         facts.iter().filter(|(h, _)| observed.contains_key(*h)).map(|(h, f)| (h.clone(), f.clone())).collect();
     let seen = Comparisons { facts: &facts, observed: &observed, absent: &fleet.absent, recover_with, supply };

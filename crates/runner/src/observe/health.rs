@@ -56,43 +56,44 @@ pub struct StoredRecords {
 /// Reads the stored state of all connected hosts.
 pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> StoredRecords {
     let answers = fleet.call_all(limit, |_| Some(call::kept())).await;
-    let (mut maintained, mut images) = (Vec::new(), BTreeMap::new());
+    let (mut maintenance, mut images) = (Vec::new(), BTreeMap::new());
     let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
     let mut passwords = BTreeMap::new();
-    for (host, kept) in successes(answers) {
-        passwords.extend(kept.state.as_ref().map(|it| (host.clone(), (it.generation, it.secrets.passwords.clone()))));
+    for (host, record) in successes(answers) {
+        passwords.extend(record.state.as_ref().map(|it| (host.clone(), (it.generation, it.secrets.passwords.clone()))));
         // A removal is recorded on the remaining hosts, without a new generation.
-        state = state.into_iter().chain(kept.state).max_by_key(|s| (s.version(), s.left.len(), s.leaving.len()));
-        images.extend(kept.image.map(|condition| (host.clone(), condition)));
-        progress.insert(host, kept.progress);
-        maintained.push(kept.maintenance);
+        state = state.into_iter().chain(record.state).max_by_key(|s| (s.version(), s.left.len(), s.leaving.len()));
+        images.extend(record.image.map(|condition| (host.clone(), condition)));
+        progress.insert(host, record.progress);
+        maintenance.push(record.maintenance);
     }
     passwords.retain(|_, (generation, own)| {
         state.as_ref().is_some_and(|newest| newest.generation == *generation && newest.secrets.passwords != *own)
     });
     let old_passwords = passwords.into_keys().collect();
-    StoredRecords { state, progress, maintained: Maintenance::latest(maintained).hosts, images, old_passwords }
+    StoredRecords { state, progress, maintained: Maintenance::latest(maintenance).hosts, images, old_passwords }
 }
 
 /// Probes every connected host, probes the client endpoints from this machine, and reports which hosts have not
 /// completed the last applied file.
 pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Health {
-    let kept = stored_records(fleet, limit).await;
-    status_with_reports(cluster, fleet, kept, &mut None, limit).await.0
+    let records = stored_records(fleet, limit).await;
+    status_with_reports(cluster, fleet, records, &mut None, limit).await.0
 }
 
-/// The same for a state that was just read, with the probe reports of the reachable hosts. A caller that repeats this
-/// keeps `latest` for as long as the cluster file stays the same.
+/// Like [`status`], for records that were just read. Also returns the reachable hosts' probe reports. A caller that
+/// polls reuses `latest` until the cluster file changes.
 pub async fn status_with_reports(
     cluster: &Cluster,
     fleet: &mut Fleet,
-    kept: StoredRecords,
+    records: StoredRecords,
     latest: &mut Option<Round>,
     limit: Duration,
 ) -> (Health, BTreeMap<HostName, Vec<ProbeReport>>) {
-    let StoredRecords { state, progress, maintained, images, old_passwords } = kept;
-    let of_images = |condition, note: Note| {
-        let hosts: Vec<_> = images.iter().filter(|(_, is)| **is == condition).map(|(host, _)| host.as_str()).collect();
+    let StoredRecords { state, progress, maintained, images, old_passwords } = records;
+    let image_note = |condition, note: Note| {
+        let hosts: Vec<_> =
+            images.iter().filter(|(_, actual)| **actual == condition).map(|(host, _)| host.as_str()).collect();
         (!hosts.is_empty()).then(|| note.with("hosts", hosts.join(", ")))
     };
     let moving = state.as_ref().and_then(|state| transition_cluster(cluster, state, progress.values()));
@@ -101,41 +102,48 @@ pub async fn status_with_reports(
         .and_then(|state| previous_if_unfinished(state.previous.as_deref(), state.generation, progress.values()));
     let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(image_remarks).unwrap_or_default();
     let remedy = state.as_ref().and_then(|state| instead_of_apply(&state.moves, &progress));
-    let rotating = state.as_ref().and_then(rotation::pending_rotation_note);
+    let ca_rotation = state.as_ref().and_then(rotation::pending_rotation_note);
     let leaving = state
         .as_ref()
         .filter(|state| !state.leaving.is_empty())
         .map(|state| Note::new(code::REMOVAL_NOT_ENDED).with("hosts", state.leaving.join(",")));
-    let owed = match state {
+    let pending = match state {
         Some(state) => {
-            let mut lacks = pending_changes(state.generation, &state_hosts(cluster), &progress);
-            if !old_passwords.is_empty() && lacks.iter().all(|note| note.code != UNDER_WAY) {
+            let mut notes = pending_changes(state.generation, &state_hosts(cluster), &progress);
+            if !old_passwords.is_empty() && notes.iter().all(|note| note.code != UNDER_WAY) {
                 let hosts = crate::connection::fleet::comma_separated(&old_passwords);
-                lacks.push(Note::new("status-old-passwords").with("hosts", hosts));
+                notes.push(Note::new("status-old-passwords").with("hosts", hosts));
             }
             let replacing =
                 unfinished_replacements(cluster).filter(|_| state.leaving.is_empty() && state.left.is_empty());
             let replacing: Vec<_> = replacing.collect();
             // These notes advise a plain `apply`, which completes neither a host replacement nor a CA rotation.
-            let plain = replacing.is_empty()
+            let apply_suffices = replacing.is_empty()
                 && state.moves.is_empty()
                 && rotation::Phase::of(&state.secrets) == rotation::Phase::Settled;
-            lacks.retain(|note| plain || note.code == UNDER_WAY);
-            lacks.extend(of_images(Condition::Unusable, Note::new("status-engines-unusable")));
-            lacks.extend(of_images(Condition::Replaced, Note::new("status-engines-replaced")));
+            notes.retain(|note| apply_suffices || note.code == UNDER_WAY);
+            notes.extend(image_note(Condition::Unusable, Note::new("status-engines-unusable")));
+            notes.extend(image_note(Condition::Replaced, Note::new("status-engines-replaced")));
             let moved = wire::relocation::names(&state.moves);
-            lacks.extend((!moved.is_empty()).then(|| Note::new("relocation-incomplete").with("hosts", moved)));
+            notes.extend((!moved.is_empty()).then(|| Note::new("relocation-incomplete").with("hosts", moved)));
             let key_rotation = rotation::incomplete_key_rotation(cluster, &state.secrets);
             let left = (!state.left.is_empty())
                 .then(|| Note::new(code::REMOVE_THEN_APPLY).with("hosts", state.left.join(", ")));
-            lacks.into_iter().chain(replacing).chain(leaving).chain(left).chain(rotating).chain(key_rotation).collect()
+            notes
+                .into_iter()
+                .chain(replacing)
+                .chain(leaving)
+                .chain(left)
+                .chain(ca_rotation)
+                .chain(key_rotation)
+                .collect()
         }
         None if fleet.absent.is_empty() => vec![Note::new(NOT_DEPLOYED)],
         None => vec![],
     };
     let probing = Probing { cluster, moving: moving.as_ref() };
-    let (mut answers, mut here) = probing.probe_round_reusing(fleet, latest, limit).await;
-    // The same timeouts twice show a fault, unless the host is slow.
+    let (mut answers, mut local_reports) = probing.probe_round_reusing(fleet, latest, limit).await;
+    // A repeated timeout indicates a fault, unless the host is slow.
     let mut slow = SlowHosts::new(Duration::ZERO);
     for repetition in 0..MAX_REPETITIONS {
         let reports = successes(answers.clone());
@@ -146,46 +154,46 @@ pub async fn status_with_reports(
         slow.observe(Duration::ZERO, &reports);
         // Probe all hosts again, because the other reports are now a second old. Two halves that were healthy at
         // different moments do not make a healthy cluster.
-        (answers, here) = probing.probe_round(fleet, limit).await;
+        (answers, local_reports) = probing.probe_round(fleet, limit).await;
     }
     let holders = before.as_ref().map(|before| new_holders(before, &answers)).unwrap_or_default();
     let reports = successes(answers.clone());
-    let mut health = probing.health(fleet, answers, &here).with_pending_changes(owed);
+    let mut health = probing.health(fleet, answers, &local_reports).with_pending_changes(pending);
     if let Some(before) = before.filter(|_| health.state == State::Lost) {
         let probing = Probing { cluster: &before, moving: None };
-        let (mut answers, here) = probing.probe_round(fleet, limit).await;
+        let (mut answers, local_reports) = probing.probe_round(fleet, limit).await;
         answers.extend(holders);
-        health = health.with_previous_file_fallback(&probing.health(fleet, answers, &here));
+        health = health.with_previous_file_fallback(&probing.health(fleet, answers, &local_reports));
     }
     if let Some(command) = remedy {
         health.advise(command);
     }
     health.remarks.extend(engines);
-    health.remarks.extend(of_images(Condition::Verified, Note::new("status-engines-verified")));
+    health.remarks.extend(image_note(Condition::Verified, Note::new("status-engines-verified")));
     health.remarks.extend(remarks(&maintained));
     (health, reports)
 }
 
 /// The virtual IP reports of the hosts that are not in the previous file. They may already hold an address.
 fn new_holders(before: &Cluster, answers: &Probed) -> Probed {
-    let holds = |(host, answer): (&HostName, &Result<Vec<ProbeReport>, Note>)| {
+    let vip_reports = |(host, answer): (&HostName, &Result<Vec<ProbeReport>, Note>)| {
         let held = answer.as_ref().ok()?.iter().filter(|report| report.readings.contains_key(reading::HOLDS));
         Some((host.clone(), Ok(held.cloned().collect())))
     };
-    answers.iter().filter(|(host, _)| before.host(host).is_none()).filter_map(holds).collect()
+    answers.iter().filter(|(host, _)| before.host(host).is_none()).filter_map(vip_reports).collect()
 }
 
 /// The hosts on which a probe timed out while the same component passes a probe somewhere. A disk that stalls for a
 /// second is not a fault of the cluster, so the round is repeated.
 fn slow_hosts(answers: &Probed) -> BTreeSet<HostName> {
     let seen: Vec<_> = answers.iter().filter_map(|(host, answer)| Some((host, answer.as_ref().ok()?))).collect();
-    let well: BTreeSet<&str> =
+    let healthy: BTreeSet<&str> =
         seen.iter().flat_map(|(_, reports)| reports.iter()).filter(|r| r.ok).map(|r| r.component.as_str()).collect();
-    let late = |r: &ProbeReport| !r.ok && r.took_ms >= LATE_MS && well.contains(r.component.as_str());
-    seen.into_iter().filter(|(_, reports)| reports.iter().any(late)).map(|(host, _)| host.clone()).collect()
+    let timed_out = |r: &ProbeReport| !r.ok && r.took_ms >= LATE_MS && healthy.contains(r.component.as_str());
+    seen.into_iter().filter(|(_, reports)| reports.iter().any(timed_out)).map(|(host, _)| host.clone()).collect()
 }
 
-/// One remark for each image. Only a mixed cluster names the architectures.
+/// One remark for each image. The architecture is included only in a mixed cluster.
 fn image_remarks(images: &ImageSet) -> Vec<Note> {
     let is_mixed = images.images().count() > 1;
     let qualified = |image: &Image| {
@@ -208,13 +216,13 @@ fn image_remark(image: &Image) -> Note {
 /// The inputs of a probe round.
 pub(crate) struct Probing<'a> {
     pub cluster: &'a Cluster,
-    /// The same with the former addresses, while virtual IPs move.
+    /// The cluster with the former addresses too, while virtual IPs change.
     pub moving: Option<&'a Cluster>,
 }
 
 impl Probing<'_> {
     pub fn probes(&self, host: &Host) -> Vec<Probe> {
-        let former = self.moving.map(|between| probes_of_former(between, host)).unwrap_or_default();
+        let former = self.moving.map(|overlap| probes_of_former(overlap, host)).unwrap_or_default();
         probes(self.cluster, host).into_iter().chain(former).collect()
     }
 
@@ -240,7 +248,7 @@ impl Probing<'_> {
         tokio::join!(self.probe_hosts(fleet, limit, None), self.probe_as_client())
     }
 
-    /// The same, without the probes that the latest round makes unnecessary.
+    /// Like [`Self::probe_round`], but reuses results of the `latest` round where possible.
     async fn probe_round_reusing(
         &self,
         fleet: &mut Fleet,
@@ -253,23 +261,23 @@ impl Probing<'_> {
                 return completed;
             }
         }
-        let (answers, here) = self.probe_round(fleet, limit).await;
-        *latest = Some(Round::new(self.cluster, answers.clone(), here.clone()));
-        (answers, here)
+        let (answers, local_reports) = self.probe_round(fleet, limit).await;
+        *latest = Some(Round::new(self.cluster, answers.clone(), local_reports.clone()));
+        (answers, local_reports)
     }
 
-    /// The health according to one probe round. `here` has the reports from this machine.
-    pub fn health(&self, fleet: &Fleet, answers: Probed, here: &[ProbeReport]) -> Health {
+    /// The health according to one probe round.
+    pub fn health(&self, fleet: &Fleet, answers: Probed, local_reports: &[ProbeReport]) -> Health {
         let mut absent = fleet.absent.clone();
         let reports = partition(answers, &mut absent);
         let seen = ClusterReports { cluster: self.cluster, reports: &reports, absent: &absent, moving: self.moving };
-        let mut health = health_from(seen, here);
+        let mut health = health_from(seen, local_reports);
         health.remarks.extend(crate::observe::transfers::running(&reports));
         health
     }
 }
 
-/// The secrets that the control hosts keep, for an operator who must hand out an account.
+/// The secrets that the control hosts store.
 pub async fn stored_secrets(fleet: &mut Fleet) -> Result<ClusterSecrets, Error> {
     Ok(stored_state(fleet).await?.secrets)
 }
@@ -290,15 +298,18 @@ mod tests {
             let report = ProbeReport { component, name, ok, note: None, readings: BTreeMap::new(), took_ms };
             (HostName::from(host), Ok(vec![report]))
         };
-        let again = |answers: &[(HostName, Result<Vec<ProbeReport>, Note>)]| {
+        let retried = |answers: &[(HostName, Result<Vec<ProbeReport>, Note>)]| {
             slow_hosts(&answers.iter().cloned().collect()).iter().map(ToString::to_string).collect::<Vec<_>>()
         };
-        assert_eq!(again(&[answer("a", "etcd", true, 3), answer("b", "etcd", false, 1000)]), ["b"]);
-        assert!(again(&[answer("a", "etcd", true, 3), answer("b", "etcd", false, 3)]).is_empty(), "it said no");
+        assert_eq!(retried(&[answer("a", "etcd", true, 3), answer("b", "etcd", false, 1000)]), ["b"]);
         assert!(
-            again(&[answer("a", "etcd", false, 1000), answer("b", "etcd", false, 1000)]).is_empty(),
-            "a fault of all"
+            retried(&[answer("a", "etcd", true, 3), answer("b", "etcd", false, 3)]).is_empty(),
+            "a quick failure is no timeout"
         );
-        assert!(again(&[answer("a", "galera", true, 3), answer("b", "etcd", false, 1000)]).is_empty());
+        assert!(
+            retried(&[answer("a", "etcd", false, 1000), answer("b", "etcd", false, 1000)]).is_empty(),
+            "all hosts timed out"
+        );
+        assert!(retried(&[answer("a", "galera", true, 3), answer("b", "etcd", false, 1000)]).is_empty());
     }
 }

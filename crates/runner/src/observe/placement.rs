@@ -12,7 +12,7 @@ use crate::connection::call;
 use crate::connection::fleet::Fleet;
 
 const QUERY_TIMEOUT: Duration = Duration::from_secs(DEADLINE_S + 2 * PAGE_LIMIT_S);
-/// Another host is tried only after a quick failure: an API that hangs does so for all of them.
+/// Another host is tried only after a quick failure: an API that hangs would hang on all of them.
 const RETRY_WINDOW: Duration = Duration::from_secs(2);
 
 /// `None` if no reachable host has Kubernetes.
@@ -20,22 +20,22 @@ pub async fn read(cluster: &Cluster, fleet: &Fleet) -> Option<Placement> {
     let source = placement::source(cluster)?;
     let query = || query::placement(source.clone());
     let absent: Vec<_> = fleet.absent.keys().collect();
-    let (begun, mut failure) = (Instant::now(), None);
+    let (started, mut failure) = (Instant::now(), None);
     for link in placement::readers(cluster).into_iter().filter_map(|host| fleet.links.get(&host.name)) {
         let facts = link.call(call::facts(vec![query().into()]), QUERY_TIMEOUT).await;
         match facts.and_then(|facts| facts.get(&query()).cloned().unwrap_or(Ok(None))) {
             Ok(Some(inventory)) => return Some(Placement::assess(cluster, inventory, &absent)),
             Ok(None) => {}
-            Err(why) => failure = Some(why),
+            Err(error) => failure = Some(error),
         }
-        if failure.is_some() && begun.elapsed() > RETRY_WINDOW {
+        if failure.is_some() && started.elapsed() > RETRY_WINDOW {
             break;
         }
     }
     failure.as_ref().map(Placement::unreadable)
 }
 
-/// What stopping these hosts does to the pods, if the hosts in maintenance are stopped too.
+/// The impact on pods of stopping these hosts, together with the hosts in maintenance.
 pub async fn impact(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Impact {
     let Some(placement) = read(cluster, fleet).await else { return Impact::default() };
     let mut in_maintenance = stoppable_hosts(entries(fleet).await);

@@ -1,4 +1,4 @@
-//! Spares the database's endpoints the probes of a continuous observer.
+//! Caches the results of database endpoint probes for callers that poll.
 //!
 //! These probes connect without logging in, and the server and its proxy log each such connection. Repeated every few
 //! seconds, they would bury all other log lines. They are skipped for a while if they passed and nothing else changes.
@@ -19,7 +19,7 @@ type Probed = Replies<Vec<ProbeReport>>;
 /// The latest complete round of probes.
 pub struct Round {
     taken: Instant,
-    /// The names of the probes that can be skipped.
+    /// The names of the SQL greeting probes.
     greetings: BTreeSet<String>,
     answers: Probed,
     here: Vec<ProbeReport>,
@@ -42,7 +42,8 @@ impl Round {
         passed && !self.greetings.is_empty() && self.taken.elapsed() < INTERVAL
     }
 
-    /// Adds this round's greetings, and its results from this machine. `None` if anything has changed since.
+    /// Adds the cached reports to `answers`, and returns those from this machine too. `None` if any other result
+    /// changed.
     pub(crate) fn complete(&self, mut answers: Probed) -> Option<(Probed, Vec<ProbeReport>)> {
         if self.outcomes(&answers) != self.outcomes(&self.answers) {
             return None;
@@ -79,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn greetings_are_reused_only_while_they_passed_and_nothing_changes() {
+    fn sql_greeting_results_are_cached_only_if_they_passed_and_nothing_changed() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let round = |ok| Round::new(&cluster, answers(&["a", "b"], &[("member", true), (GREETING, ok)]), vec![]);
         assert!(round(true).is_reusable() && !round(false).is_reusable());

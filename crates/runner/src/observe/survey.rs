@@ -14,7 +14,7 @@ use crate::connection::fleet::{Fleet, call_each, successes};
 use crate::observe::facts::FACTS_TIMEOUT;
 
 pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
-/// A probe has one second, which a busy engine may miss.
+/// A probe times out after one second, which a busy engine may exceed.
 pub(crate) const TRIES: usize = 3;
 
 /// `None`: no host could be checked, and their own probes show why.
@@ -58,15 +58,15 @@ pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Ho
     check.or_else(|| remark.is_some().then(empty)).map(|check| Check { remark, impairment, ..check })
 }
 
-/// The suspects whose firewall refuses the surveyed traffic.
+/// The suspected hosts whose firewall blocks the checked traffic.
 async fn firewalls(survey: &Survey, result: &SurveyResult, fleet: &Fleet) -> BTreeMap<HostName, Note> {
     let query = || query::firewall(survey.openings.clone());
     let request = |host: &HostName| result.suspects.contains(host).then(|| call::facts(vec![query().into()]));
     let answers = successes(call_each(&fleet.links, FACTS_TIMEOUT, request).await);
-    let named = |(host, facts): (HostName, wire::Facts)| {
+    let to_note = |(host, facts): (HostName, wire::Facts)| {
         let refusal = facts.get(&query())?.as_ref()?;
         let note = Note::new(survey.firewall_note).with("by", &refusal.by).with("what", refusal.describe_ports());
         Some((host, note.with("lines", refusal.lines.join("\n"))))
     };
-    answers.into_iter().filter_map(named).collect()
+    answers.into_iter().filter_map(to_note).collect()
 }

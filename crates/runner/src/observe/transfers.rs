@@ -1,4 +1,4 @@
-//! The progress of healing, state transfers and uploads, derived from the probes for `status` and for commands that wait.
+//! Derives the progress of healing, state transfers and uploads from probes, for `status` and for commands that wait.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use crate::event::Event;
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The transfers that the hosts report. A joiner does not know its total, so that comes from the other members.
+/// The transfers that the hosts report. A joiner does not know its total size, so that comes from the other members.
 pub(crate) fn running(reports: &Reports) -> Vec<Note> {
     let mut notes = Vec::new();
     for (host, own) in reports {
@@ -29,13 +29,13 @@ pub(crate) fn running(reports: &Reports) -> Vec<Note> {
     notes
 }
 
-/// Healing is a fault of its component, whose note has the count.
+/// Converts a component's healing fault, which has the number of files, into a progress note.
 fn healing((host, fault): &(HostName, Note)) -> Option<Note> {
     let files = fault.args.get("files").filter(|_| fault.code == HEALING)?;
     Some(Note::new("progress-healing").with("host", host).with("files", files))
 }
 
-/// Everything that is in progress according to one round of probes.
+/// The healing and transfers in progress according to one probe round.
 pub(crate) fn from_reports(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let mut notes = running(reports);
     for component in components::all().iter() {
@@ -44,7 +44,7 @@ pub(crate) fn from_reports(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     notes
 }
 
-/// The same from a cluster's health.
+/// Like [`from_reports`], from a cluster's health.
 pub fn from_health(health: &Health) -> Vec<Note> {
     let running = health.remarks.iter().filter(|note| note.code.starts_with(PROGRESS_PREFIX)).cloned();
     running.chain(health.components.iter().flat_map(|component| &component.notes).filter_map(healing)).collect()
@@ -64,7 +64,7 @@ pub async fn probe(
     running(&fleet::successes(fleet::call_each(links, PROBE_TIMEOUT, request).await))
 }
 
-/// Sends an [`Event::Transfers`] whenever the counts of one wait change, and an empty one when it is dropped.
+/// Sends an [`Event::Transfers`] whenever the progress changes, and an empty one when it is dropped.
 pub struct Reporter<F: Fn(Event)> {
     step: Option<String>,
     last: Vec<Note>,
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn a_total_comes_from_the_source_and_never_from_another_transfer() {
+    fn a_transfer_total_comes_from_its_source_not_from_another_transfer() {
         let (ist, backup) = (Kind::Ist, Kind::DatabaseBackup);
         let notes = running(&reports(&[
             ("a", &[(ist.done_reading(), 90), (backup.done_reading(), 5)]),
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn only_changes_and_the_end_of_a_wait_are_reported() {
+    fn progress_is_reported_only_on_change_and_on_drop() {
         let sent = RefCell::new(Vec::new());
         let mut reporter = Reporter::new(None, |event| {
             if let Event::Transfers { notes, .. } = event {

@@ -12,7 +12,6 @@ use wire::{JournalEntry, Outcome};
 
 use crate::Error;
 
-/// A run's files.
 pub struct Journal {
     pub run: String,
     pub directory: PathBuf,
@@ -24,7 +23,7 @@ fn write_error(what: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -
 }
 
 impl Journal {
-    /// Begins a run under the cluster's directory on this machine.
+    /// Creates the run's directory under the cluster's directory on this machine.
     pub fn begin(state_directory: &Path, now: OffsetDateTime) -> Result<Self, Error> {
         let stamp = format!(
             "{:04}{:02}{:02}T{:02}{:02}{:02}.{:03}Z-{}",

@@ -16,15 +16,15 @@ use crate::observe::facts::now_ms;
 
 /// Fails with the reason unless a majority of the state hosts granted the lock.
 pub fn require_majority(state_hosts: &[HostName], grants: &BTreeMap<HostName, LockGrant>) -> Result<(), Note> {
-    let yes = state_hosts.iter().filter(|k| matches!(grants.get(k), Some(LockGrant::Granted))).count();
-    if yes * 2 > state_hosts.len() {
+    let granted = state_hosts.iter().filter(|k| matches!(grants.get(k), Some(LockGrant::Granted))).count();
+    if granted * 2 > state_hosts.len() {
         return Ok(());
     }
     let refusals = grants.iter().filter_map(|(host, grant)| match grant {
         LockGrant::Refused(holder) if holder.left_ms > 0 => Some((host, holder)),
         _ => None,
     });
-    // A host may still list a run that died during a step there. Among several holders, the latest has the lock.
+    // A host may still list a run that died during a step there. Of several holders, the latest has the lock.
     let refusal = refusals.max_by_key(|(_, holder)| holder.token);
     Err(match refusal {
         Some((host, holder)) => Note::new(code::LOCK_HELD)
@@ -35,7 +35,7 @@ pub fn require_majority(state_hosts: &[HostName], grants: &BTreeMap<HostName, Lo
         None => {
             let missing = state_hosts.iter().filter(|k| !matches!(grants.get(*k), Some(LockGrant::Granted)));
             Note::new("lock-no-majority")
-                .with("granted", yes)
+                .with("granted", granted)
                 .with("keepers", state_hosts.len())
                 .with("missing", comma_separated(missing))
         }
@@ -49,8 +49,8 @@ pub fn explain(fleet: &crate::Fleet, refusal: Note) -> Note {
 
 /// Fails if too few hosts are connected to grant the lock.
 pub fn require_reachable_majority(cluster: &model::Cluster, fleet: &crate::Fleet) -> Result<(), Note> {
-    let at_best = fleet.links.keys().map(|host| (host.clone(), LockGrant::Granted)).collect();
-    require_majority(&crate::state::revision::state_hosts(cluster), &at_best).map_err(|note| fleet.explain(note))
+    let best_case = fleet.links.keys().map(|host| (host.clone(), LockGrant::Granted)).collect();
+    require_majority(&crate::state::revision::state_hosts(cluster), &best_case).map_err(|note| fleet.explain(note))
 }
 
 /// A fencing token above all that the hosts have seen. It is at least the current time in milliseconds, and so also
@@ -82,7 +82,7 @@ fn refusal_by(state_hosts: &[HostName], facts: &BTreeMap<HostName, Facts>) -> Op
     require_majority(state_hosts, &grants).err().filter(|note| note.code == code::LOCK_HELD)
 }
 
-/// Renews the lock until dropped. When a majority no longer grants it, `lost` is set and nothing more may begin.
+/// Renews the lock until dropped. When a majority no longer grants it, `lost` is set and no new step may start.
 pub struct Renewer {
     task: tokio::task::JoinHandle<()>,
     lost: Arc<AtomicBool>,
@@ -90,7 +90,7 @@ pub struct Renewer {
 
 impl Renewer {
     pub fn start(mut links: BTreeMap<HostName, Link>, state_hosts: Vec<HostName>, token: u64) -> Self {
-        // The others have the token, and no grant that could expire.
+        // The other hosts store only the token, and have no grant that could expire.
         links.retain(|host, _| state_hosts.contains(host));
         let lost = Arc::new(AtomicBool::new(false));
         let flag = Arc::clone(&lost);
@@ -129,16 +129,21 @@ pub async fn release_partial_grants(
     grants: &BTreeMap<HostName, LockGrant>,
     token: u64,
 ) {
-    let here = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Granted));
-    call_each(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Release { token })))
-        .await;
+    let has_granted = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Granted));
+    call_each(links, Duration::from_secs(5), |host| {
+        has_granted(host).then(|| call::lock(LockRequest::Release { token }))
+    })
+    .await;
 }
 
 /// Sends the new holder's token to the hosts that refused it, so that they reject further changes from the previous
 /// holder: a run that lost its majority, or died during a step.
 pub async fn fence(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName, LockGrant>, token: u64) {
-    let here = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Refused(_)));
-    call_each(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Renew { token }))).await;
+    let has_refused = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Refused(_)));
+    call_each(links, Duration::from_secs(5), |host| {
+        has_refused(host).then(|| call::lock(LockRequest::Renew { token }))
+    })
+    .await;
 }
 
 /// The run lock of an operation that commits no cluster file, such as a drill or a switchover.
@@ -202,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_latest_of_several_holders_is_named() {
+    fn the_latest_of_several_lock_holders_is_reported() {
         let state_hosts: Vec<HostName> = ["node1", "node2", "node3"].map(HostName::from).into();
         let refused = |token, holder: &str| {
             let (run, since_ms, left_ms) = (holder.to_owned(), 0, 9000);

@@ -28,7 +28,7 @@ pub(crate) async fn peek(fleet: &Fleet) -> Vec<MaintenanceEntry> {
 }
 
 fn latest_in(answers: Replies<HostRecord>) -> Maintenance {
-    Maintenance::latest(answers.into_values().flatten().map(|kept| kept.maintenance))
+    Maintenance::latest(answers.into_values().flatten().map(|record| record.maintenance))
 }
 
 /// Stores the list on all reachable hosts. The others receive it when they return.
@@ -36,7 +36,7 @@ pub async fn store(fleet: &mut Fleet, hosts: &[MaintenanceEntry]) -> Result<(), 
     // This machine's clock may be behind that of the machine that last changed the list.
     let changed_ms = now_ms().max(latest(fleet).await.changed_ms + 1);
     let list = Maintenance { changed_ms, hosts: hosts.to_vec() };
-    let request = |me: &HostName| Some(call::maintenance(me.to_string(), list.clone()));
+    let request = |host: &HostName| Some(call::maintenance(host.to_string(), list.clone()));
     for (host, answer) in fleet.call_all(REQUEST_TIMEOUT, request).await {
         if let Err(note) = answer {
             return Err(Error::AtHost { host, note });
@@ -55,6 +55,6 @@ pub fn remarks(hosts: &[MaintenanceEntry]) -> impl Iterator<Item = Note> {
 
 fn stamp(ms: i64) -> String {
     let at = time::OffsetDateTime::from_unix_timestamp(ms / 1000).unwrap_or(time::OffsetDateTime::UNIX_EPOCH);
-    let two = |n: u8| format!("{n:02}");
-    format!("{} {}:{} UTC", at.date(), two(at.hour()), two(at.minute()))
+    let two_digits = |n: u8| format!("{n:02}");
+    format!("{} {}:{} UTC", at.date(), two_digits(at.hour()), two_digits(at.minute()))
 }

@@ -1,4 +1,4 @@
-//! What a run stores: the cluster state, the run lock, the journal and its progress on each host.
+//! The persistent state of a run: the cluster state, the run lock, the journal and the progress on each host.
 
 pub mod journal;
 pub mod lock;

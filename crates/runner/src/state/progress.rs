@@ -31,7 +31,7 @@ impl RunProgress {
     pub async fn begin(&self, links: &BTreeMap<HostName, Link>, plan: &Plan) {
         let mut steps: BTreeMap<&HostName, Vec<String>> = BTreeMap::new();
         plan.steps.iter().for_each(|step| steps.entry(&step.host).or_default().push(step.id.clone()));
-        let begun = |host: &HostName| StartedRun {
+        let started_run = |host: &HostName| StartedRun {
             run: self.run.clone(),
             holder: self.holder.clone(),
             generation: self.generation,
@@ -40,8 +40,9 @@ impl RunProgress {
             under_way: false,
         };
         let request = |host: &HostName| {
-            let begun = Some(begun(host)).filter(|it| !it.steps.is_empty() || self.state_hosts.contains(host))?;
-            Some(call::begin(self.token, begun))
+            let started_run =
+                Some(started_run(host)).filter(|it| !it.steps.is_empty() || self.state_hosts.contains(host))?;
+            Some(call::begin(self.token, started_run))
         };
         call_each(links, RECORD_TIMEOUT, request).await;
     }
@@ -53,22 +54,22 @@ impl RunProgress {
     }
 
     /// Records the end of the run on the hosts that have no steps left.
-    pub async fn end(&self, links: &BTreeMap<HostName, Link>, ends: &BTreeMap<HostName, Option<u64>>) {
-        let end = |host: &HostName| Some(call::end(self.token, *ends.get(host)?));
+    pub async fn end(&self, links: &BTreeMap<HostName, Link>, finished: &BTreeMap<HostName, Option<u64>>) {
+        let end = |host: &HostName| Some(call::end(self.token, *finished.get(host)?));
         call_each(links, RECORD_TIMEOUT, end).await;
     }
 }
 
 /// The components of the steps that are not done, by host.
 fn pending_components(outcomes: &BTreeMap<String, StepOutcome>) -> BTreeMap<&str, Vec<&str>> {
-    let mut undone: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    let mut pending: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for (id, _) in outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })) {
         let mut parts = id.split('/');
         if let (Some(component), Some(host)) = (parts.next(), parts.next()) {
-            undone.entry(host).or_default().push(component);
+            pending.entry(host).or_default().push(component);
         }
     }
-    undone
+    pending
 }
 
 /// The hosts that have this file's virtual IP assignment, but still have other incomplete steps. A returning host must
@@ -79,14 +80,13 @@ pub fn addressed(
     outcomes: &BTreeMap<String, StepOutcome>,
     partial_hosts: &BTreeSet<HostName>,
 ) -> BTreeSet<HostName> {
-    // Whether a component assigns virtual IPs.
-    let places = |id: &str| components::by_id(id).is_some_and(|c| c.disruption().vip_roles(cluster).assigns);
-    let undone = pending_components(outcomes);
-    let knows = |host: &&HostName| {
-        undone.get(host.as_str()).is_some_and(|components| !components.iter().copied().any(places))
+    let assigns_vips = |id: &str| components::by_id(id).is_some_and(|c| c.disruption().vip_roles(cluster).assigns);
+    let pending = pending_components(outcomes);
+    let has_assignment = |host: &&HostName| {
+        pending.get(host.as_str()).is_some_and(|components| !components.iter().copied().any(assigns_vips))
             && !partial_hosts.contains(*host)
     };
-    facts.keys().filter(knows).cloned().collect()
+    facts.keys().filter(has_assignment).cloned().collect()
 }
 
 /// The hosts on which the run has ended, each with the generation that it completed. That is `None` if the selection
@@ -97,29 +97,29 @@ pub fn finished_hosts(
     partial_hosts: &BTreeSet<HostName>,
     generation: u64,
 ) -> BTreeMap<HostName, Option<u64>> {
-    let undone = pending_components(outcomes);
-    let whole = Progress { generation: Some(generation), begun: None };
-    let news = |facts: &Facts| !outcomes.is_empty() || facts.progress != whole;
+    let pending = pending_components(outcomes);
+    let up_to_date = Progress { generation: Some(generation), begun: None };
+    let needs_update = |facts: &Facts| !outcomes.is_empty() || facts.progress != up_to_date;
     let end = |host: &HostName| (host.clone(), (!partial_hosts.contains(host)).then_some(generation));
     facts
         .iter()
-        .filter(|(host, facts)| !undone.contains_key(host.as_str()) && news(facts))
+        .filter(|(host, facts)| !pending.contains_key(host.as_str()) && needs_update(facts))
         .map(|(host, _)| end(host))
         .collect()
 }
 
-/// Removes and returns the hosts in `ends` that had no step and store no lock. They receive the generation with the
+/// Removes and returns the hosts in `finished` that had no step and store no lock. They receive the generation with the
 /// final probes.
 pub fn take_untouched(
-    ends: &mut BTreeMap<HostName, Option<u64>>,
+    finished: &mut BTreeMap<HostName, Option<u64>>,
     outcomes: &BTreeMap<String, StepOutcome>,
     state_hosts: &[HostName],
 ) -> BTreeMap<HostName, u64> {
     let touched: BTreeSet<&str> = outcomes.keys().filter_map(|id| id.split('/').nth(1)).collect();
     let untouched = |host: &HostName| !touched.contains(host.as_str()) && !state_hosts.contains(host);
-    let whole = ends.iter().filter_map(|(host, generation)| Some((host.clone(), (*generation)?)));
-    let taken: BTreeMap<_, _> = whole.filter(|(host, _)| untouched(host)).collect();
-    ends.retain(|host, _| !taken.contains_key(host));
+    let completed = finished.iter().filter_map(|(host, generation)| Some((host.clone(), (*generation)?)));
+    let taken: BTreeMap<_, _> = completed.filter(|(host, _)| untouched(host)).collect();
+    finished.retain(|host, _| !taken.contains_key(host));
     taken
 }
 
@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn virtual_ips_count_as_assigned_while_other_steps_are_incomplete() {
+    fn vips_count_as_assigned_while_other_steps_are_incomplete() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let facts: BTreeMap<HostName, Facts> = ["a", "b", "c"].map(|h| (h.into(), Facts::default())).into();
         let done = || StepOutcome::Done { changed: vec![], took_ms: 1 };
@@ -153,11 +153,14 @@ mod tests {
     }
 
     #[test]
-    fn only_hosts_with_everything_done_have_the_generation() {
+    fn generation_is_recorded_only_on_hosts_whose_steps_all_succeeded() {
         let [a, b, c] = ["a", "b", "c"].map(HostName::from);
-        let noted = |generation| Facts { progress: Progress { generation, begun: None }, ..Facts::default() };
-        let facts =
-            BTreeMap::from([(a.clone(), noted(Some(2))), (b.clone(), noted(Some(3))), (c.clone(), noted(None))]);
+        let facts_at = |generation| Facts { progress: Progress { generation, begun: None }, ..Facts::default() };
+        let facts = BTreeMap::from([
+            (a.clone(), facts_at(Some(2))),
+            (b.clone(), facts_at(Some(3))),
+            (c.clone(), facts_at(None)),
+        ]);
         let done = StepOutcome::Done { changed: vec![], took_ms: 1 };
         let outcomes = BTreeMap::from([
             ("etcd/a/run".to_owned(), done),

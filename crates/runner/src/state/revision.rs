@@ -9,7 +9,7 @@ use model::{Cluster, HostName};
 use serde::{Deserialize, Serialize};
 use wire::{ClusterState, Facts, Note, code};
 
-/// What the operator's machine remembers of a cluster.
+/// The cluster revision on which this machine's file is based.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct BaseRevision {
     /// The generation that this machine applied or adopted last.
@@ -27,14 +27,14 @@ pub enum Relation {
     Next(ClusterState),
 }
 
-/// Compares the file with what the control hosts keep.
+/// Compares the file with the state on the control hosts.
 ///
 /// `from_generation` is the generation on which the operator declares the file to be based.
 pub fn relate(
     cluster: &Cluster,
     text: &str,
     facts: &BTreeMap<HostName, Facts>,
-    memory: Option<&BaseRevision>,
+    base: Option<&BaseRevision>,
     from_generation: Option<u64>,
 ) -> Result<Relation, Note> {
     if let Some((host, other)) =
@@ -44,7 +44,7 @@ pub fn relate(
     }
     let Some(state) = latest(facts) else {
         return match facts.iter().find(|(_, f)| f.cluster.is_some()) {
-            // A control host that was not reached may hold it; without it the cluster's certificates are lost too.
+            // An unreachable control host may have the state. Without it, the cluster's certificates are lost too.
             Some((host, _)) => Err(Note::new(code::STATE_MISSING).with("host", host)),
             None => Ok(Relation::New),
         };
@@ -52,7 +52,7 @@ pub fn relate(
     if state.file == text {
         return Ok(Relation::Same(state));
     }
-    let known = from_generation.or(memory.map(|m| m.generation));
+    let known = from_generation.or(base.map(|m| m.generation));
     if known == Some(state.generation) || is_equivalent(text, &state.file) {
         return Ok(Relation::Next(state));
     }
@@ -70,7 +70,7 @@ pub fn relate(
 /// Whether two files differ only in layout, comments and SSH logins, so that neither reverts a change of the other.
 pub fn is_equivalent(one: &str, other: &str) -> bool {
     let (Ok(mut one), Ok(other)) = (model::parse(one), model::parse(other)) else { return false };
-    one.hosts.iter_mut().zip(&other.hosts).for_each(|(host, theirs)| host.ssh.clone_from(&theirs.ssh));
+    one.hosts.iter_mut().zip(&other.hosts).for_each(|(host, other_host)| host.ssh.clone_from(&other_host.ssh));
     one == other
 }
 
@@ -79,7 +79,7 @@ pub fn newest(facts: &BTreeMap<HostName, Facts>) -> Option<&ClusterState> {
     facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|s| s.version())
 }
 
-/// The newest state; among several of one generation the one that most hosts keep.
+/// The state with the highest version. Among equal versions, it is the one that most hosts store.
 pub(crate) fn latest(facts: &BTreeMap<HostName, Facts>) -> Option<ClusterState> {
     let states: Vec<&ClusterState> = facts.values().filter_map(|f| f.state.as_ref()).collect();
     let newest = states.iter().map(|s| s.version()).max()?;
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_has_the_deployed_file_with_its_author_and_time() {
+    fn a_stale_file_error_includes_the_deployed_file_its_author_and_time() {
         let refusal = |author| {
             let seen = facts(&[Some(ClusterState { author, ..state(3, "theirs") })]);
             let note = relate(&cluster(), "mine", &seen, None, None).unwrap_err();
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rolled_back_copy_of_the_same_generation_never_wins() {
+    fn the_highest_fencing_token_wins_among_states_of_one_generation() {
         let current = ClusterState { token: Some(20), ..state(3, "f") };
         for token in [None, Some(10)] {
             let stale = Some(ClusterState { token, ..state(3, "f") });
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_colleague_may_use_another_key_file_and_other_line_endings() {
+    fn another_ssh_key_file_and_line_endings_do_not_make_a_file_stale() {
         let applied = model::preset(model::Preset::ThreeNode);
         let seen = facts(&[Some(state(3, applied))]);
         let mine = applied.replace("id_ed25519", "mine").replace('\n', "\r\n");

@@ -1,7 +1,6 @@
 //! Undoes URL encoding and backslash escapes. Encoders disagree on which characters they escape, so decoding the text
 //! finds more than searching for encoded secrets would.
 
-/// Decoded text.
 pub(super) struct Decoded {
     pub bytes: Vec<u8>,
     /// The offset in the original text of each byte, and of the end.

@@ -12,7 +12,7 @@ use super::decode::{backslash, decode, percent};
 const MIN_SUBSTRING_LENGTH: usize = 4;
 /// Shorter encoded forms occur in identifiers and digests by chance.
 const MIN_ENCODED_LENGTH: usize = 6;
-/// Such as a URL in a JSON document in a JSON log line.
+/// The maximum nesting of escapes, as for a URL in a JSON document in a JSON log line.
 const ESCAPE_LEVELS: usize = 3;
 /// `base64` and PEM wrap their output, so a long encoded value is also searched for in pieces of this length.
 const FRAGMENT_LENGTH: usize = 24;
@@ -36,7 +36,7 @@ fn bucket(text: &[u8]) -> Option<usize> {
 
 impl KnownValues {
     pub fn insert(&mut self, value: &str) {
-        // As it is, in an HTML form, in SQL, and in HTML.
+        // The plain value, and its escaped forms for HTML forms, SQL and HTML.
         let html = value.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
         for form in [value.to_owned(), value.replace(' ', "+"), value.replace('\'', "''"), html] {
             self.insert_form(Zeroizing::new(form).as_bytes());
@@ -104,12 +104,12 @@ impl KnownValues {
 
 /// Whether the text was cut here, or inside the escape that begins here.
 fn is_truncated(rest: &[u8]) -> bool {
-    let reach = if matches!(rest.first(), Some(b'%' | b'\\')) { 6 } else { 1 };
-    rest.windows(ELLIPSIS.len()).take(reach).any(|window| window == ELLIPSIS)
+    let max_offset = if matches!(rest.first(), Some(b'%' | b'\\')) { 6 } else { 1 };
+    rest.windows(ELLIPSIS.len()).take(max_offset).any(|window| window == ELLIPSIS)
 }
 
-/// The value alone, and inside longer data such as `user:password`. There its encoding depends on its offset modulo
-/// three, and the characters at both ends also depend on the neighbouring bytes.
+/// The Base64 forms of the value, alone and inside longer data such as `user:password`. There its encoding depends on
+/// its offset modulo three, and the characters at both ends also depend on the neighbouring bytes.
 fn base64_forms(value: &[u8]) -> Vec<String> {
     let mut forms = Vec::new();
     for engine in [STANDARD_NO_PAD, URL_SAFE_NO_PAD] {

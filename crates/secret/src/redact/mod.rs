@@ -1,4 +1,4 @@
-//! Removes secrets from text that will leave the operator's hands: by their known values, and by patterns.
+//! Redacts secrets in text that the operator may share, by their known values and by patterns.
 
 mod decode;
 mod known;
@@ -27,7 +27,7 @@ impl Redactor {
         let value = value.trim();
         self.known.insert(value);
         if value.contains('\n') {
-            // Shorter lines, such as a closing brace, are structure.
+            // Shorter lines, such as a closing brace, are only syntax.
             let lines = value.lines().map(str::trim).filter(|line| line.len() >= 6 && !line.starts_with("-----"));
             lines.for_each(|line| self.known.insert(line));
         }
@@ -41,17 +41,18 @@ impl Redactor {
         }
     }
 
-    /// Returns the text with the same lines. Pass consecutive log lines together, because a private key spans several.
+    /// Redacts `text` and preserves its line structure. Pass consecutive log lines together, because a private key
+    /// spans several.
     pub fn redact(&self, text: &str) -> String {
         let mut redacted = String::with_capacity(text.len());
         let mut keys = patterns::KeyBlocks::default();
-        for whole in text.split_inclusive('\n') {
-            let line = whole.trim_end_matches(['\r', '\n']);
+        for raw_line in text.split_inclusive('\n') {
+            let line = raw_line.trim_end_matches(['\r', '\n']);
             // All searches see the original, so that one replacement cannot hide a part of another secret from them.
             let mut found = patterns::find(line);
             found.extend(keys.find(line));
             found.extend(self.known.find(line));
-            replace(whole, found, &mut redacted);
+            replace(raw_line, found, &mut redacted);
         }
         redacted
     }
@@ -60,16 +61,16 @@ impl Redactor {
 /// Appends `text`, with one replacement for each group of overlapping ranges.
 fn replace(text: &str, mut ranges: Vec<Range<usize>>, output: &mut String) {
     ranges.sort_by_key(|range| range.start);
-    let mut done = None;
+    let mut consumed = None;
     for range in ranges.into_iter().filter(|range| !range.is_empty()) {
         let (start, end) = (text.floor_char_boundary(range.start), text.ceil_char_boundary(range.end));
-        if done.is_none_or(|done| start > done) {
-            output.push_str(&text[done.unwrap_or(0)..start]);
+        if consumed.is_none_or(|consumed| start > consumed) {
+            output.push_str(&text[consumed.unwrap_or(0)..start]);
             output.push_str(REDACTED);
         }
-        done = done.max(Some(end));
+        consumed = consumed.max(Some(end));
     }
-    output.push_str(&text[done.unwrap_or(0)..]);
+    output.push_str(&text[consumed.unwrap_or(0)..]);
 }
 
 #[cfg(test)]

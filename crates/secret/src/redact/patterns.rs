@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-/// A name that contains one of these, ignoring case and punctuation, is that of a secret.
+/// A name that contains one of these, ignoring case and punctuation, is sensitive.
 const WORDS: [&str; 12] = [
     "password",
     "passwd",
@@ -17,20 +17,21 @@ const WORDS: [&str; 12] = [
     "authorization",
     "cookie",
 ];
-/// So is a name whose last part is one of these. They also occur inside harmless words.
+/// Sensitive only as the last part of a name, because they also occur inside harmless words.
 const LAST_PARTS: [&str; 6] = ["pass", "pwd", "auth", "requirepass", "masterauth", "salt"];
 /// Names of secrets in the query of a URL, such as a webhook's.
 const PARAMETERS: [&str; 4] = ["key", "sig", "sign", "signature"];
 /// A name that ends with one of these refers to the location of a secret.
 const LOCATIONS: [&str; 4] = ["file", "path", "dir", "from"];
-/// A path that ends with one of these names the file of an error, as in `templates/secret.yaml: line 3`.
+/// A path that ends with one of these is the location of an error, as in `templates/secret.yaml: line 3`.
 const EXTENSIONS: [&str; 3] = [".yaml", ".yml", ".tpl"];
-/// As in `using password: YES`.
+/// Values that are not secrets, as in `using password: YES`.
 const HARMLESS: [&str; 6] = ["yes", "no", "true", "false", "null", "none"];
-/// The next word or quoted string is a secret. In lower case. YAML reads an unquoted `*password` as an anchor's name.
+/// Lowercase prefixes after which the next word or quoted string is a secret. YAML reads an unquoted `*password` as an
+/// anchor's name.
 const SECRET_PREFIXES: [&str; 6] =
     ["bearer ", "identified by password ", "identified by ", "password(", "age-secret-key-", "unknown anchor "];
-/// The lines of the largest RSA keys, with room for other log lines between them.
+/// The line count of the largest RSA keys, with room for interleaved log lines.
 const KEY_LINES: usize = 400;
 
 /// Whether a variable, option or field of this name probably holds a secret.
@@ -40,7 +41,7 @@ pub fn is_sensitive_name(name: &str) -> bool {
     let last = name.rsplit(['_', '-', '.']).next().unwrap_or_default();
     let is_key = last == "key" && name != "key";
     let sensitive = is_key || LAST_PARTS.contains(&last) || WORDS.iter().any(|word| letters.contains(word));
-    sensitive && !LOCATIONS.iter().any(|ending| letters.ends_with(ending))
+    sensitive && !LOCATIONS.iter().any(|suffix| letters.ends_with(suffix))
 }
 
 /// The secrets in one line, except private keys.
@@ -48,8 +49,8 @@ pub(super) fn find(line: &str) -> Vec<Range<usize>> {
     let mut found = assignments(line);
     found.extend(line.match_indices("://").filter_map(|(at, _)| userinfo(line, at + 3)));
     let lower = line.to_ascii_lowercase();
-    for introduction in SECRET_PREFIXES {
-        let starts = lower.match_indices(introduction).map(|(at, _)| at + introduction.len());
+    for prefix in SECRET_PREFIXES {
+        let starts = lower.match_indices(prefix).map(|(at, _)| at + prefix.len());
         found.extend(starts.map(|start| value(line, start, char::is_whitespace)));
     }
     // JSON Web Tokens, such as those of Kubernetes service accounts.
@@ -71,7 +72,7 @@ fn range_until(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<u
     start..line[start..].find(ends).map_or(line.len(), |length| start + length)
 }
 
-/// `name=value`, `name: value`, `"name":"value"` and `--name value`.
+/// The secret values in `name=value`, `name: value`, `"name":"value"` and `--name value`.
 fn assignments(line: &str) -> Vec<Range<usize>> {
     let (mut found, mut at) = (Vec::new(), 0);
     while let Some(skipped) = line[at..].find(is_name) {

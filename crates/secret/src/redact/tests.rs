@@ -52,7 +52,7 @@ fn known_values_are_found_in_base64_at_every_offset() {
 }
 
 #[test]
-fn short_overlapping_and_multiline_values() {
+fn short_overlapping_and_multiline_values_are_redacted() {
     check(
         &redactor_with(&["", "x", "abc", "overlap", "lapping", "first line\n}\nsecond line\n"]),
         &[
@@ -65,7 +65,7 @@ fn short_overlapping_and_multiline_values() {
 }
 
 #[test]
-fn patterns_need_no_known_value() {
+fn patterns_redact_secrets_without_known_values() {
     check(
         &Redactor::default(),
         &[
@@ -102,7 +102,7 @@ fn ordinary_log_lines_are_kept() {
 }
 
 #[test]
-fn private_keys_are_found_behind_prefixes_and_without_their_beginning() {
+fn private_keys_are_redacted_after_log_prefixes_and_without_a_pem_header() {
     let (body, end) = ("Ab1+".repeat(16), "4 -----END EC PRIVATE KEY-----\n5 listening");
     check(
         &Redactor::default(),

@@ -24,7 +24,7 @@ impl Connector {
         self.try_routes(target, &|session| std::future::ready(Ok(session)), false).await
     }
 
-    /// The same, but a route only counts if `start` succeeds on it. That route is tried first from now on.
+    /// Like [`Self::connect`], but a route succeeds only if `start` does. That route is then tried first in the future.
     pub async fn connect_and<T, F>(&self, target: &Target, start: impl Fn(Session) -> F + Sync) -> Result<T, Error>
     where
         F: Future<Output = Result<T, Error>>,
@@ -32,7 +32,7 @@ impl Connector {
         self.try_routes(target, &start, true).await
     }
 
-    async fn try_routes<T, F, S>(&self, target: &Target, start: &S, remembers: bool) -> Result<T, Error>
+    async fn try_routes<T, F, S>(&self, target: &Target, start: &S, records_route: bool) -> Result<T, Error>
     where
         F: Future<Output = Result<T, Error>>,
         S: Fn(Session) -> F + Sync,
@@ -40,7 +40,15 @@ impl Connector {
         let Some(fallback) = &target.routing.fallback else { return start(self.connect_exactly(target).await?).await };
         let failures = history(fallback).suspended.remove(&target.socket()).unwrap_or_default();
         let is_pinned = self.trust().has_key_for(target);
-        let attempt = Attempt { connector: self, fallback, target, failures, is_pinned, remembers, is_down: false };
+        let attempt = Attempt {
+            connector: self,
+            fallback,
+            target,
+            failures,
+            is_pinned,
+            remembers: records_route,
+            is_down: false,
+        };
         Box::pin(attempt.run(start)).await
     }
 }
@@ -56,8 +64,9 @@ struct Attempt<'a> {
     failures: Vec<Failure>,
     is_pinned: bool,
     remembers: bool,
-    /// The cluster file has reached this host before, and now nothing answers. That is normally an outage, so the
-    /// operator is not prompted, `Host *` is not applied, and any other route must lead to the pinned key.
+    /// The cluster file's settings have reached this host before, but now it does not respond. That is normally an
+    /// outage, so the operator is not prompted, `Host *` is not applied, and any other route must lead to the pinned
+    /// key.
     is_down: bool,
 }
 
@@ -89,7 +98,7 @@ impl Attempt<'_> {
             }
             _ => {}
         }
-        // A key that the fallback pins must not look as if the cluster file had reached the host.
+        // A key that the fallback pins must not look as if the cluster file's settings had reached the host.
         if !self.is_pinned && !routes.is_empty() && memory.get(self.target.socket()).is_none() {
             self.remember(Some(Remembered::Unproven));
         }
@@ -104,7 +113,7 @@ impl Attempt<'_> {
         }
     }
 
-    /// `None` if all have failed, and others may follow.
+    /// `None` if all `routes` have failed and other routes may be tried.
     async fn try_each<T, F, S>(&mut self, routes: Vec<Route>, start: &S) -> Option<Result<T, Error>>
     where
         F: Future<Output = Result<T, Error>>,
@@ -158,9 +167,10 @@ impl Attempt<'_> {
         Ok(session)
     }
 
-    /// An unknown key stops the whole command unless it is confirmed, which an unreachable host must not cause.
+    /// Whether to report an unknown host key. An unconfirmed key stops the whole command, which an unreachable host
+    /// must not cause.
     ///
-    /// The exception is a known host that has moved: the caller must learn that another key answers at its new address.
+    /// The exception is a known host that has moved: the caller must learn that its new address presents another key.
     fn reports_unknown_key(&self, error: &Error) -> bool {
         let trust = self.connector.trust();
         let has_moved = !self.is_pinned && !trust.has_route_for(self.target) && trust.knows_host(&self.target.host);

@@ -9,10 +9,10 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// In the directory of the pinned host keys.
+/// This file is in the directory of the pinned host keys.
 pub const ROUTES_FILE: &str = "ssh-routes";
 
-/// Cannot be a host name or an address.
+/// Marks [`CachedRoute::Unproven`] in the file. It cannot be a host name or an address.
 const UNPROVEN: &str = "?";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +41,7 @@ impl RouteMemory {
         self.lock().get(&host).cloned()
     }
 
-    /// Whether the host's pinned key may stem from a route of the SSH configuration.
+    /// Whether the host's pinned key may come from a route of the SSH configuration.
     pub(crate) fn relies_on_config(&self, host: SocketAddr) -> bool {
         let entries = self.lock();
         entries.contains_key(&host) || entries.values().any(|route| matches!(route, Remembered::Alias(_)))

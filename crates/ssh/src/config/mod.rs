@@ -7,7 +7,7 @@
 //! | `route` | turns those settings into a target with its jump hosts |
 //! | `policy` | decides whether a failure justifies another route |
 //! | `attempt` | tries the routes in order |
-//! | `memory` | records which route worked |
+//! | `route_cache` | records which route worked |
 //! | `addresses` | checks that an alias leads to the right machine |
 
 mod addresses;

@@ -1,4 +1,4 @@
-//! Decides what follows from a failed route. No I/O.
+//! Decides whether to try another route after a failure, and which error to report. No I/O.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -23,7 +23,7 @@ pub(super) struct FailureHistory {
     pub refused: Vec<(SocketAddr, Instant, Failure)>,
 }
 
-/// Whether no SSH server answered, so that another login would make no difference.
+/// Whether no SSH server responded, so that another login would make no difference.
 pub(super) fn is_unreachable(error: &Error) -> bool {
     match error {
         Error::Unreachable { .. } | Error::Handshake { .. } | Error::Timeout { phase: Phase::Connect, .. } => true,
@@ -72,9 +72,9 @@ impl Failure {
     }
 }
 
-/// The error that decides how the host counts, and notes on all routes.
+/// The error that determines the host's status, and notes on all routes.
 ///
-/// It is the first one, so a host that is down stays unreachable even if the fallback is refused somewhere. A missing
+/// It is the first error, so a host that is down stays unreachable even if the fallback is refused somewhere. A missing
 /// default key is an exception, because nothing was tried with it. So is a helper that cannot start after a successful
 /// login, because the host is up.
 pub(super) fn decisive_error(failures: &[Failure]) -> Option<(Error, Vec<Note>)> {

@@ -70,12 +70,12 @@ impl Config {
 
     async fn cached(&self, alias: &str, login: Option<&str>) -> Result<Settings, Note> {
         let destination = (alias.to_owned(), login.map(str::to_owned));
-        let answer = {
+        let cell = {
             let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
             cache.retain(|_, (queried_at, _)| queried_at.elapsed() < CACHE_TTL);
             Arc::clone(&cache.entry(destination).or_insert_with(|| (Instant::now(), CachedSettings::default())).1)
         };
-        answer.get_or_init(|| self.evaluate(alias, login)).await.clone()
+        cell.get_or_init(|| self.evaluate(alias, login)).await.clone()
     }
 
     /// Whether the configuration has settings for this name beyond those for every host.
@@ -109,7 +109,7 @@ impl Config {
         if settings.identity_files == defaults.identity_files {
             settings.identity_files.clear();
         }
-        // The output is the same for `User ann` and for no `User` on Ann's machine. The first value wins.
+        // `ssh -G` prints the local account if `User` is unset. To detect that, append a marker: the first value wins.
         if login.is_none() && settings.user == defaults.user {
             // OpenSSH knows `final` only since 8.0.
             let last_block = if has_final_pass(&text) { "Match final all" } else { "Host *" };
@@ -121,9 +121,10 @@ impl Config {
         Ok(settings)
     }
 
-    /// The file in a form that OpenSSH accepts, and whether that took a conversion, such as removing a byte order mark.
+    /// The file in a form that OpenSSH accepts, and whether that required a conversion, such as removing a byte order
+    /// mark.
     fn read(&self, local_user: &str) -> Result<(Vec<u8>, bool), Note> {
-        // It can run commands, and `ssh` skips its own check for a file that is named with -F.
+        // The file can run commands, and `ssh` skips its permission check for a file that is passed with -F.
         let file = self.path.metadata().map_err(external_note)?;
         let groups = std::fs::read_to_string("/etc/group").unwrap_or_default();
         let user = (local_user, rustix::process::getuid().as_raw());
@@ -168,7 +169,8 @@ impl Config {
     }
 }
 
-/// OpenSSH's check. As in Debian's build, the user's private group may write: a umask of 002 is common there.
+/// OpenSSH's permission check. As in Debian's build, the user's private group may write: a umask of 002 is common
+/// there.
 pub(super) fn others_can_modify((owner, group, mode): (u32, u32, u32), (user, uid): (&str, u32), groups: &str) -> bool {
     let entry = format!("{user}:x:{group}:");
     let has_private_group =

@@ -13,7 +13,7 @@ use crate::error::{Error, KeyFileReason, external_note};
 use crate::keys::Identity;
 use crate::target::{Auth, Routing, Sudo, Target};
 
-/// A longer chain of jump hosts is taken for a loop.
+/// A longer chain of jump hosts is treated as a loop.
 pub const MAX_JUMPS: usize = 8;
 
 /// Those of OpenSSH's default keys whose types are supported.
@@ -23,12 +23,12 @@ const DEFAULT_KEYS: [&str; 3] = ["~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh
 pub struct KeyRequest {
     pub opened: Vec<Identity>,
     pub files: Vec<PathBuf>,
-    /// Whether the other keys in ssh-agent follow.
+    /// Whether to offer the other keys in ssh-agent afterwards.
     pub with_agent: bool,
     pub may_prompt: bool,
 }
 
-/// What a route needs from the operator's machine. The methods may block.
+/// Supplies keys, sudo passwords and name resolution from the operator's machine. The methods may block.
 pub trait Local: Send + Sync {
     fn keys(&self, request: KeyRequest) -> Result<Vec<Identity>, Error>;
 
@@ -155,12 +155,12 @@ impl Fallback {
         is_redirected.then_some(if *name == target.host { *address } else { target.address })
     }
 
-    pub(super) async fn target(&self, file: &Target, route: &Route, may_prompt: bool) -> Result<Target, Error> {
+    pub(super) async fn target(&self, base: &Target, route: &Route, may_prompt: bool) -> Result<Target, Error> {
         let Route { alias, supplied } = route;
         if supplied.has_proxy_command {
             return Err(proxy_command(alias));
         }
-        let mut target = Target { routing: Routing::default(), ..file.clone() };
+        let mut target = Target { routing: Routing::default(), ..base.clone() };
         for (hop, settings) in self.hops(supplied.proxy_jump.clone()).await? {
             let user = match hop.user.or_else(|| settings.user.clone()) {
                 Some(user) => user,
@@ -177,24 +177,24 @@ impl Fallback {
                 routing: Routing::default(),
             };
             self.locate(&mut jump, settings.hostname.as_deref().unwrap_or(&hop.alias)).await?;
-            jump.auth = self.keys(&jump, &hop.alias, &settings, &file.auth, may_prompt).await?;
+            jump.auth = self.keys(&jump, &hop.alias, &settings, &base.auth, may_prompt).await?;
             target.bastion = Some(Box::new(jump));
         }
         if let Some(name) = &supplied.hostname {
             self.locate(&mut target, name).await?;
         }
-        target.port = supplied.port.unwrap_or(file.port);
+        target.port = supplied.port.unwrap_or(base.port);
         if let Some(user) = &supplied.user {
             target.user.clone_from(user);
             target.sudo = Some(self.blocking(move |local| local.sudo(may_prompt)).await?);
         }
         if self.omitted.key {
-            target.auth = self.keys(&target, alias, supplied, &file.auth, may_prompt).await?;
+            target.auth = self.keys(&target, alias, supplied, &base.auth, may_prompt).await?;
         }
         Ok(target)
     }
 
-    /// The jump hosts from the nearest one on. As with `ssh`, only the first of a list uses its own `ProxyJump`.
+    /// The jump hosts, nearest first. As with `ssh`, only the first of a list uses its own `ProxyJump`.
     pub(super) async fn hops(&self, mut list: Option<String>) -> Result<Vec<(Hop, Settings)>, Error> {
         let mut chain: Vec<(Hop, Settings)> = Vec::new();
         while let Some(text) = list {
@@ -213,7 +213,7 @@ impl Fallback {
         }
     }
 
-    /// Behind a jump host, the name is resolved there.
+    /// Resolves `name`, unless the target is behind a jump host, which resolves it itself.
     async fn locate(&self, target: &mut Target, name: &str) -> Result<(), Error> {
         if let Ok(address) = name.parse() {
             target.address = address;
@@ -232,13 +232,14 @@ impl Fallback {
         Ok(())
     }
 
-    /// Without `IdentityFile`, the cluster file's keys are offered before OpenSSH's default ones. Its password never is.
+    /// Without `IdentityFile`, the cluster file's keys are offered before OpenSSH's default ones. The cluster file's
+    /// password is never offered.
     async fn keys(
         &self,
         server: &Target,
         alias: &str,
         settings: &Settings,
-        of_file: &Auth,
+        file_auth: &Auth,
         may_prompt: bool,
     ) -> Result<Auth, Error> {
         let tokens = [
@@ -253,7 +254,7 @@ impl Fallback {
         let is_default = settings.identity_files.is_empty();
         let files = if is_default { DEFAULT_KEYS.map(str::to_owned).to_vec() } else { settings.identity_files.clone() };
         let request = KeyRequest {
-            opened: match of_file {
+            opened: match file_auth {
                 Auth::Keys(keys) if is_default && !settings.identities_only => keys.clone(),
                 _ => Vec::new(),
             },

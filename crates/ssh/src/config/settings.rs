@@ -1,4 +1,4 @@
-//! The output of `ssh -G`, and the part of it that a cluster file leaves open. No I/O.
+//! Parses the output of `ssh -G`, and selects the settings that the cluster file omits. No I/O.
 
 use std::net::IpAddr;
 
@@ -26,12 +26,12 @@ pub(super) struct Settings {
     pub proxy_jump: Option<String>,
     /// Not supported. The command is not kept, because it can contain a password.
     pub has_proxy_command: bool,
-    /// Not supported either. They only explain a failed login.
+    /// `IdentityAgent` and `CertificateFile` are not supported. These flags only explain a failed login.
     pub has_identity_agent: bool,
     pub has_certificate_file: bool,
 }
 
-/// One way to connect. The default is the cluster file's, to which nothing is supplied.
+/// One way to connect. The default route uses only the cluster file's settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Route {
     /// The name that was looked up: the host's address or its name.
@@ -107,7 +107,7 @@ impl Settings {
         *self == Self::default()
     }
 
-    /// Whether both lead to the same server by the same way, whatever their logins.
+    /// Whether both lead to the same server through the same jump hosts, regardless of the login.
     pub(super) fn has_same_path(&self, other: &Self) -> bool {
         (&self.hostname, self.port, &self.proxy_jump, self.has_proxy_command)
             == (&other.hostname, other.port, &other.proxy_jump, other.has_proxy_command)
@@ -147,7 +147,7 @@ impl Hop {
     }
 }
 
-/// Expands a leading `~`, `%` tokens and `${VARIABLE}` in one pass. Unknown ones stay, and then name no file.
+/// Expands a leading `~`, `%` tokens and `${VARIABLE}` in one pass. Unknown ones are left as they are.
 pub(super) fn expand(path: &str, tokens: &[(char, String)], variable: impl Fn(&str) -> Option<String>) -> String {
     let path = path.strip_prefix("~/").map_or_else(|| path.to_owned(), |rest| format!("%d/{rest}"));
     let (mut expanded, mut rest) = (String::new(), path.as_str());

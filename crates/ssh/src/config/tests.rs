@@ -1,4 +1,4 @@
-//! Configuration files as people write them, evaluated by the real `ssh`, and the decisions that follow.
+//! Evaluates realistic SSH configuration files with the real `ssh`, and tests the route selection.
 
 use std::fs;
 use std::net::IpAddr;
@@ -87,17 +87,21 @@ fn fallback(text: impl AsRef<[u8]>, omitted: Omitted) -> (TempDir, Fallback) {
 )]
 #[case::proxy_command("Host node1\n ProxyCommand sshpass -p hunter2 nc %h %p\n", "ProxyCommand", "")]
 #[tokio::test]
-async fn a_file_supplies_routes(#[case] text: &str, #[case] specific: &str, #[case] common: &str) {
+async fn ssh_config_supplies_host_specific_and_common_routes(
+    #[case] text: &str,
+    #[case] specific: &str,
+    #[case] common: &str,
+) {
     let (_home, fallback) = fallback(text, ALL);
-    let offer = fallback.candidates(&node1()).await;
-    let shown = |routes: Vec<Route>| routes.iter().map(|it| it.supplied.to_string()).collect::<Vec<_>>().join("; ");
-    assert_eq!(offer.remarks, []);
-    assert_eq!(shown(offer.specific), specific);
-    assert_eq!(shown(Vec::from_iter(offer.common)), common);
+    let candidates = fallback.candidates(&node1()).await;
+    let describe = |routes: Vec<Route>| routes.iter().map(|it| it.supplied.to_string()).collect::<Vec<_>>().join("; ");
+    assert_eq!(candidates.remarks, []);
+    assert_eq!(describe(candidates.specific), specific);
+    assert_eq!(describe(Vec::from_iter(candidates.common)), common);
 }
 
 #[tokio::test]
-async fn the_local_account_counts_only_if_the_file_names_it() {
+async fn the_local_user_is_used_only_if_ssh_config_sets_it() {
     let (_home, without) = fallback("Host node1\n Port 2\n", ALL);
     assert_eq!(without.config.settings("node1", None).await.unwrap().user, None);
     let local = without.config.local_user().await.unwrap();
@@ -110,24 +114,24 @@ async fn the_local_account_counts_only_if_the_file_names_it() {
 }
 
 #[tokio::test]
-async fn the_cluster_file_takes_precedence() {
+async fn the_cluster_file_takes_precedence_over_ssh_config() {
     let text = "Host node1\n User ops\n Port 2\n IdentityFile /k\n ProxyJump gw\n";
     let (_home, fallback) = fallback(text, Omitted { user: false, port: false, key: false });
-    let offer = fallback.candidates(&Target { bastion: Some(Box::new(node1())), ..node1() }).await;
-    assert!(offer.specific.is_empty() && offer.common.is_none());
-    assert_eq!(offer.remarks[0].args["settings"], "User ops, Port 2, IdentityFile /k");
+    let candidates = fallback.candidates(&Target { bastion: Some(Box::new(node1())), ..node1() }).await;
+    assert!(candidates.specific.is_empty() && candidates.common.is_none());
+    assert_eq!(candidates.remarks[0].args["settings"], "User ops, Port 2, IdentityFile /k");
 }
 
 #[tokio::test]
-async fn an_unusable_file_supplies_nothing_and_is_named() {
+async fn an_invalid_or_writable_ssh_config_is_ignored_and_reported() {
     let (_home, broken) = fallback("\u{feff}Host node1\n Prot 2\n", ALL);
-    let offer = broken.candidates(&node1()).await;
-    assert!(offer.specific.is_empty());
-    assert!(offer.remarks[0].args["error.text"].contains(".ssh/config: line 2"), "{:?}", offer.remarks);
+    let candidates = broken.candidates(&node1()).await;
+    assert!(candidates.specific.is_empty());
+    assert!(candidates.remarks[0].args["error.text"].contains(".ssh/config: line 2"), "{:?}", candidates.remarks);
 
-    let (_home, open) = fallback("User ops\n", ALL);
-    fs::set_permissions(&open.config.path, fs::Permissions::from_mode(0o666)).unwrap();
-    assert_eq!(open.candidates(&node1()).await.remarks[0].args["error.code"], "ssh-config-writable");
+    let (_home, writable) = fallback("User ops\n", ALL);
+    fs::set_permissions(&writable.config.path, fs::Permissions::from_mode(0o666)).unwrap();
+    assert_eq!(writable.candidates(&node1()).await.remarks[0].args["error.code"], "ssh-config-writable");
 }
 
 #[rstest]
@@ -169,7 +173,7 @@ async fn unsupported_key_sources_are_reported_once() {
 }
 
 #[tokio::test]
-async fn a_missing_identity_file_is_not_blamed_on_the_cluster_file() {
+async fn a_missing_identity_file_is_reported_as_an_ssh_config_error() {
     let (_home, fallback) = fallback("Host node1\n IdentityFile /keys/missing\n", ALL);
     let route = fallback.route(&node1(), "node1").await.unwrap();
     let note = fallback.target(&node1(), &route, false).await.err().unwrap().note();
@@ -194,7 +198,7 @@ async fn jump_hosts_form_a_chain() {
 #[case("Host a\n ProxyJump b\nHost b\n ProxyJump a\n", "ssh-config-jump-loop")]
 #[case("Host a\n ProxyCommand nc %h %p\n", "ssh-config-proxy-command")]
 #[tokio::test]
-async fn an_impossible_chain_is_refused(#[case] text: &str, #[case] code: &str) {
+async fn a_jump_host_loop_or_proxy_command_is_refused(#[case] text: &str, #[case] code: &str) {
     let (_home, fallback) = fallback(text, ALL);
     assert_eq!(fallback.hops(Some("a".into())).await.unwrap_err().note().code, code);
 }
@@ -205,7 +209,12 @@ async fn an_impossible_chain_is_refused(#[case] text: &str, #[case] code: &str) 
 #[case("[10.0.0.1]", None, "10.0.0.1", None)]
 #[case("[fd00::1]", None, "fd00::1", None)]
 #[case("u@[fd00::1]:2", Some("u"), "fd00::1", Some(2))]
-fn a_hop_is_split(#[case] text: &str, #[case] user: Option<&str>, #[case] alias: &str, #[case] port: Option<u16>) {
+fn a_proxy_jump_hop_is_parsed_into_user_host_and_port(
+    #[case] text: &str,
+    #[case] user: Option<&str>,
+    #[case] alias: &str,
+    #[case] port: Option<u16>,
+) {
     assert_eq!(Hop::parse(text), Hop { user: user.map(str::to_owned), alias: alias.to_owned(), port });
 }
 
@@ -217,7 +226,7 @@ fn tokens_are_expanded_once() {
 }
 
 #[test]
-fn only_local_addresses_count() {
+fn only_local_addresses_match_in_the_kernel_listing() {
     let listing = "  |-- 10.0.0.1\n     /32 universe UNICAST\n  |-- 10.0.0.11\n     /32 host LOCAL\n\
                    fd000000000000000000000000000001 02 40 00 80 eth0\n";
     for (address, expected) in [("10.0.0.11", true), ("10.0.0.1", false), ("fd00::1", true), ("fd00::2", false)] {
@@ -226,7 +235,7 @@ fn only_local_addresses_count() {
 }
 
 #[test]
-fn routes_are_remembered_and_forgotten() {
+fn cached_routes_are_persisted_and_removed() {
     let directory = tempfile::tempdir().unwrap();
     let open = || RouteMemory::for_known_hosts(&directory.path().join("cluster/known_hosts"));
     let (one, two) = ("10.0.0.1:22".parse().unwrap(), "[fd00::2]:22".parse().unwrap());
@@ -274,14 +283,16 @@ fn another_login_is_not_tried_on_an_unreachable_host() {
 }
 
 #[test]
-fn a_host_that_is_down_stays_unreachable() {
+fn a_down_host_is_reported_as_unreachable_despite_other_route_errors() {
     let no_key = Error::KeyFile { path: "k".into(), reason: KeyFileReason::Missing };
-    for (of_file, of_config, expected) in [
+    for (file_error, config_error, expected) in [
         (timeout(Phase::Connect), at_bastion(refused()), vec!["ssh-config-tried"]),
         (no_key, timeout(Phase::Connect), vec!["ssh-config-used", "ssh-config-unused"]),
     ] {
-        let failures =
-            [Failure { route: Route::default(), error: of_file }, Failure { route: route("port 2"), error: of_config }];
+        let failures = [
+            Failure { route: Route::default(), error: file_error },
+            Failure { route: route("port 2"), error: config_error },
+        ];
         let (error, notes) = decisive_error(&failures).unwrap();
         assert!(error.is_absent(), "{error}");
         assert_eq!(notes.iter().map(|note| note.code.as_str()).collect::<Vec<_>>(), expected);
@@ -291,10 +302,12 @@ fn a_host_that_is_down_stays_unreachable() {
 #[rstest]
 #[case(timeout(Phase::Connect))]
 #[case(refused())]
-fn a_missing_host_binary_is_reported_after_a_login_on_any_route(#[case] of_file: Error) {
+fn a_missing_host_binary_is_reported_after_a_login_on_any_route(#[case] file_error: Error) {
     let missing = Error::Architecture { host: "node1".into(), reason: Note::new(wire::code::SSH_HOST_BINARY) };
-    let failures =
-        [Failure { route: Route::default(), error: of_file }, Failure { route: route("proxyjump gw"), error: missing }];
+    let failures = [
+        Failure { route: Route::default(), error: file_error },
+        Failure { route: route("proxyjump gw"), error: missing },
+    ];
     let (error, notes) = decisive_error(&failures).unwrap();
     assert!(matches!(error, Error::Architecture { .. }), "{error}");
     assert_eq!(

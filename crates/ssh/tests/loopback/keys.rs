@@ -30,10 +30,10 @@ impl Agent {
         self.run(&[key.as_os_str().to_str().unwrap()]);
     }
 
-    fn run(&self, words: &[&str]) {
+    fn run(&self, args: &[&str]) {
         let mut command = Command::new("ssh-add");
-        let done = command.arg("-q").args(words).env("SSH_AUTH_SOCK", &self.socket).stdin(Stdio::null()).status();
-        assert!(done.unwrap().success(), "{words:?}");
+        let status = command.arg("-q").args(args).env("SSH_AUTH_SOCK", &self.socket).stdin(Stdio::null()).status();
+        assert!(status.unwrap().success(), "{args:?}");
     }
 
     async fn keys(&self) -> Keys {
@@ -53,7 +53,7 @@ fn no_passphrase(_: &Path, _: usize) -> Result<Option<Secret>, wire::Note> {
 }
 
 #[tokio::test]
-async fn a_key_logs_in_however_its_file_was_saved() {
+async fn a_key_file_logs_in_with_any_encoding_or_line_ending() {
     let server = Server::start();
     server.key("ed25519");
     let private = fs::read_to_string(server.path("ed25519")).unwrap();
@@ -86,7 +86,7 @@ async fn a_key_logs_in_however_its_file_was_saved() {
 }
 
 #[tokio::test]
-async fn a_passphrase_is_asked_for_once_and_not_at_all_with_an_agent() {
+async fn a_passphrase_is_prompted_for_once_and_never_with_ssh_agent() {
     let server = Server::start();
     let mut keys = Keys::new(None).await;
     for (name, kind) in [("locked", "ed25519"), ("pem", "rsa")] {
@@ -102,12 +102,12 @@ async fn a_passphrase_is_asked_for_once_and_not_at_all_with_an_agent() {
     assert!(rewritten.unwrap().success());
     for name in ["locked", "pem"] {
         let mut prompts = 0;
-        let mut say = |_: &Path, wrong: usize| {
+        let mut prompt = |_: &Path, failed_attempts: usize| {
             prompts += 1;
-            Ok(Some(Secret::new(if wrong == 0 { "open barley" } else { "open sesame" }.into())))
+            Ok(Some(Secret::new(if failed_attempts == 0 { "open barley" } else { "open sesame" }.into())))
         };
         for _ in 0..3 {
-            let auth = Auth::Keys(keys.load_file(&server.path(name), &mut say).unwrap());
+            let auth = Auth::Keys(keys.load_file(&server.path(name), &mut prompt).unwrap());
             server.connector().connect(&server.target("root", auth, None)).await.unwrap();
         }
         assert_eq!(prompts, 2, "{name}: one wrong answer and one right one");
@@ -128,7 +128,7 @@ async fn a_passphrase_is_asked_for_once_and_not_at_all_with_an_agent() {
 }
 
 #[tokio::test]
-async fn the_agents_keys_log_in_also_through_a_bastion() {
+async fn ssh_agent_keys_log_in_directly_and_through_a_bastion() {
     let (server, jump_server) = (Server::start(), Server::start());
     let agent = Agent::start(&server);
     for kind in ["ed25519", "rsa", "ecdsa"] {
@@ -143,9 +143,9 @@ async fn the_agents_keys_log_in_also_through_a_bastion() {
     }
     fs::copy(server.path("authorized"), jump_server.path("authorized")).unwrap();
     // No key is configured, and the default key file does not exist.
-    let usual = Auth::Keys(agent.keys().await.default_keys(&server.path("none"), &mut no_passphrase).unwrap());
-    let bastion = Target { host: "door".into(), ..jump_server.target("root", usual.clone(), None) };
-    let behind = Target { bastion: Some(Box::new(bastion)), ..server.target("root", usual, None) };
+    let default_keys = Auth::Keys(agent.keys().await.default_keys(&server.path("none"), &mut no_passphrase).unwrap());
+    let bastion = Target { host: "door".into(), ..jump_server.target("root", default_keys.clone(), None) };
+    let behind = Target { bastion: Some(Box::new(bastion)), ..server.target("root", default_keys, None) };
     server.connector().connect(&behind).await.unwrap();
 
     // An agent that fails to sign, or that lacks the key, is reported as the cause.

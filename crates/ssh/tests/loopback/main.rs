@@ -1,4 +1,4 @@
-//! The transport against a real OpenSSH server, sudo and shell.
+//! Tests the transport against a real OpenSSH server, sudo and shell.
 
 #![allow(clippy::disallowed_methods, reason = "a real sshd is a process")]
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test ends where it fails")]
@@ -22,7 +22,7 @@ use ssh::{
 };
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-/// Echoes every byte, so every frame.
+/// A helper that echoes its input, and therefore every frame.
 const ECHO: &str = "#!/bin/sh\n[ \"$1\" = helper ] || exit 64\necho 'the helper runs' >&2\nexec cat\n";
 
 fn echo() -> Program {
@@ -47,13 +47,13 @@ async fn exchange(pipe: &mut HelperPipe, size: usize) {
     assert!(pipe.recv().await.unwrap().unwrap() == frame, "{size} bytes came back changed");
 }
 
-async fn helper(session: &Session, server: &Server, program: &Program) -> HelperPipe {
-    session.start_helper(program, &server.bin()).await.unwrap()
+async fn helper(session: &Session, server: &Server, binary: &Program) -> HelperPipe {
+    session.start_helper(binary, &server.bin()).await.unwrap()
 }
 
 /// Waits for the mtime that marks a helper as verified. It is set once the file is synced, shortly after the start.
-async fn wait_until_verified(server: &Server, program: &Program) -> PathBuf {
-    let path = PathBuf::from(server.bin()).join(format!("quorate-{}", program.sha256()));
+async fn wait_until_verified(server: &Server, binary: &Program) -> PathBuf {
+    let path = PathBuf::from(server.bin()).join(format!("quorate-{}", binary.sha256()));
     let marked = std::time::UNIX_EPOCH + Duration::from_secs(1_000_000_000);
     let retry = Retry::new(Duration::from_secs(5), Duration::from_millis(10));
     while fs::metadata(&path).unwrap().modified().unwrap() != marked {
@@ -124,7 +124,7 @@ async fn a_failed_login_reports_its_cause() {
 }
 
 #[tokio::test]
-async fn keyboard_interactive_takes_the_password_too() {
+async fn keyboard_interactive_login_uses_the_password() {
     let server = Server::with("UsePAM yes\nPasswordAuthentication no\nKbdInteractiveAuthentication yes\n", None);
     let connector = server.connector();
     connector.connect(&server.target("ops", password(PASSWORD), None)).await.unwrap();
@@ -170,7 +170,7 @@ async fn an_unreachable_host_fails_within_the_timeout() {
     let limit = Duration::from_millis(500);
     let limits = Limits { connect: limit, exchange: limit, ..Limits::default() };
     let connector = Connector::new(trust, limits);
-    let mute = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
+    let frozen = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
     let closed = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap().port();
     let at = |address: [u8; 4], port| Target { address: IpAddr::from(address), port, ..server.root() };
     let full = tokio::net::TcpSocket::new_v4().unwrap();
@@ -182,7 +182,7 @@ async fn an_unreachable_host_fails_within_the_timeout() {
         // A host that is off: packets vanish, as they do at a listener whose queue is full.
         at([127, 0, 0, 1], full.local_addr().unwrap().port()),
         // A frozen host: the kernel accepts the connection, but no banner follows.
-        at([127, 0, 0, 1], mute.local_addr().unwrap().port()),
+        at([127, 0, 0, 1], frozen.local_addr().unwrap().port()),
         at([127, 0, 0, 1], closed),
     ] {
         let started = Instant::now();
@@ -196,11 +196,11 @@ async fn an_unreachable_host_fails_within_the_timeout() {
 async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     let server = Server::start();
     let session = server.connector().connect(&server.root()).await.unwrap();
-    let program = large(2, 1);
-    let mut pipe = helper(&session, &server, &program).await;
+    let binary = large(2, 1);
+    let mut pipe = helper(&session, &server, &binary).await;
     // On a busy machine, the round trip may be slow enough to enable compression.
-    let whole = program.bytes().len() as u64;
-    assert!(pipe.uploaded().is_some_and(|bytes| (whole / 2..=whole).contains(&bytes)), "{:?}", pipe.uploaded());
+    let full_size = binary.bytes().len() as u64;
+    assert!(pipe.uploaded().is_some_and(|bytes| (full_size / 2..=full_size).contains(&bytes)), "{:?}", pipe.uploaded());
     for size in [0, 1, 3, 70_000, 5_000_000] {
         exchange(&mut pipe, size).await;
     }
@@ -208,29 +208,29 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     assert_eq!(pipe.stderr(), "the helper runs\n");
     pipe.finish().await.unwrap();
 
-    let path = wait_until_verified(&server, &program).await;
-    let again = async || {
-        let mut pipe = helper(&session, &server, &program).await;
+    let path = wait_until_verified(&server, &binary).await;
+    let restart_uploads = async || {
+        let mut pipe = helper(&session, &server, &binary).await;
         exchange(&mut pipe, 100).await;
         pipe.uploaded().is_some()
     };
-    assert!(!again().await, "the second start uploads nothing");
+    assert!(!restart_uploads().await, "the second start uploads nothing");
 
     let damages: [(&str, &dyn Fn()); 4] = [
         ("cut short", &|| fs::OpenOptions::new().write(true).open(&path).unwrap().set_len(100).unwrap()),
-        ("changed", &|| fs::write(&path, vec![b'x'; program.bytes().len()]).unwrap()),
+        ("changed", &|| fs::write(&path, vec![b'x'; binary.bytes().len()]).unwrap()),
         ("writable by all", &|| fs::set_permissions(&path, fs::Permissions::from_mode(0o777)).unwrap()),
         ("gone", &|| fs::remove_file(&path).unwrap()),
     ];
     for (what, damage) in damages {
         damage();
-        assert!(again().await, "{what}: uploaded again");
-        wait_until_verified(&server, &program).await;
-        assert!(fs::read(&path).unwrap() == *program.bytes(), "{what}: whole again");
-        assert!(!again().await, "{what}: settled");
+        assert!(restart_uploads().await, "{what}: uploaded again");
+        wait_until_verified(&server, &binary).await;
+        assert!(fs::read(&path).unwrap() == *binary.bytes(), "{what}: repaired");
+        assert!(!restart_uploads().await, "{what}: settled");
     }
-    let left: Vec<_> = fs::read_dir(server.bin()).unwrap().map(|e| e.unwrap().file_name()).collect();
-    assert_eq!(left.len(), 1, "{left:?}");
+    let files: Vec<_> = fs::read_dir(server.bin()).unwrap().map(|e| e.unwrap().file_name()).collect();
+    assert_eq!(files.len(), 1, "{files:?}");
 }
 
 #[tokio::test]
@@ -254,11 +254,11 @@ async fn a_broken_shell_is_reported_with_its_output(#[case] bashrc: &str, #[case
 }
 
 #[tokio::test]
-async fn a_helper_that_fails_is_quoted() {
+async fn the_error_of_a_failed_helper_includes_its_output() {
     let server = Server::start();
     let session = server.connector().connect(&server.root()).await.unwrap();
-    let program = Program::new(b"#!/bin/sh\necho 'no such luck' >&2\nexit 9\n".as_slice());
-    let mut pipe = helper(&session, &server, &program).await;
+    let binary = Program::new(b"#!/bin/sh\necho 'no such luck' >&2\nexit 9\n".as_slice());
+    let mut pipe = helper(&session, &server, &binary).await;
     let error = pipe.recv().await.unwrap_err();
     assert!(
         matches!(&error, Error::Helper { exit: Exit::Status(9), output, .. } if output == "no such luck"),
@@ -268,13 +268,13 @@ async fn a_helper_that_fails_is_quoted() {
     let sending = tokio::time::timeout(Duration::from_secs(5), pipe.send(vec![0; 8 << 20])).await.expect("it hangs");
     assert!(matches!(sending, Err(Error::Helper { exit: Exit::Status(9), .. })));
 
-    let chatter = Program::new(b"#!/bin/sh\necho Segmentation fault, or so\nsleep 1\n".as_slice());
-    let error = helper(&session, &server, &chatter).await.recv().await.unwrap_err();
+    let garbage_helper = Program::new(b"#!/bin/sh\necho Segmentation fault, or so\nsleep 1\n".as_slice());
+    let error = helper(&session, &server, &garbage_helper).await.recv().await.unwrap_err();
     assert!(matches!(&error, Error::Frame { reason, .. } if reason.to_string().contains("Segmentation")), "{error}");
 }
 
 #[tokio::test]
-async fn the_program_must_fit_the_machine_and_the_directory() {
+async fn a_wrong_architecture_bad_directory_or_full_disk_fails_the_upload() {
     let server = Server::start();
     let session = server.connector().connect(&server.root()).await.unwrap();
     let mut elf = vec![0; 64];
@@ -282,15 +282,16 @@ async fn the_program_must_fit_the_machine_and_the_directory() {
     elf[18] = if cfg!(target_arch = "x86_64") { 183 } else { 62 };
     let error = session.start_helper(&Program::new(elf), &server.bin()).await.err().unwrap();
     assert!(matches!(error, Error::Architecture { .. }), "{error}");
-    assert!(!PathBuf::from(server.bin()).exists(), "nothing was made before the refusal");
+    assert!(!PathBuf::from(server.bin()).exists(), "nothing was created before the refusal");
 
     let error = session.start_helper(&echo(), "/proc/nowhere").await.err().unwrap();
     assert!(matches!(&error, Error::Upload { output, .. } if output.contains("/proc/nowhere")), "{error}");
-    // The host runs out of space while the program is still being sent.
-    let full = server.path("full").display().to_string();
-    let mut exec = session.exec(&format!("mkdir {full}; mount -t tmpfs -o size=1m tmpfs {full}")).await.unwrap();
+    // The host runs out of space while the binary is still being sent.
+    let full_dir = server.path("full").display().to_string();
+    let mut exec =
+        session.exec(&format!("mkdir {full_dir}; mount -t tmpfs -o size=1m tmpfs {full_dir}")).await.unwrap();
     assert_eq!(exec.wait().await, Exit::Status(0));
-    let error = session.start_helper(&large(8, 2), &format!("{full}/bin")).await.err().unwrap();
+    let error = session.start_helper(&large(8, 2), &format!("{full_dir}/bin")).await.err().unwrap();
     assert!(matches!(&error, Error::Upload { output, .. } if output.contains("No space left")), "{error}");
 }
 
@@ -299,8 +300,8 @@ async fn dropping_the_pipe_ends_the_helper() {
     let server = Server::start();
     let session = server.connector().connect(&server.root()).await.unwrap();
     let mark = server.path("ended");
-    let program = format!("#!/bin/sh\ncat\ntouch {}\n", mark.display());
-    drop(helper(&session, &server, &Program::new(program.into_bytes())).await);
+    let script = format!("#!/bin/sh\ncat\ntouch {}\n", mark.display());
+    drop(helper(&session, &server, &Program::new(script.into_bytes())).await);
     let retry = Retry::new(Duration::from_secs(3), Duration::from_millis(10));
     while !mark.exists() {
         assert!(retry.pause_async().await, "the helper still runs");
@@ -324,7 +325,7 @@ async fn a_command_behind_sudo_gets_its_input_and_never_the_password() {
 }
 
 #[tokio::test]
-async fn sudo_with_and_without_a_password() {
+async fn sudo_starts_the_helper_or_reports_why_it_refused() {
     let server = Server::start();
     let connector = server.connector();
     let with = |text: &str| Some(Sudo::Password(Secret::new(text.into())));
@@ -352,24 +353,24 @@ async fn sudo_with_and_without_a_password() {
 }
 
 #[tokio::test]
-async fn secrets_are_in_no_command_line() {
+async fn the_password_appears_in_no_process_command_line() {
     let server = Server::start();
     let sudo = Some(Sudo::Password(Secret::new(PASSWORD.into())));
     let session = server.connector().connect(&server.target("ops", password(PASSWORD), sudo)).await.unwrap();
     let _pipe = helper(&session, &server, &echo()).await;
-    let mut looked = 0;
+    let mut checked = 0;
     for entry in fs::read_dir("/proc").unwrap().flatten() {
         if let Ok(line) = fs::read(entry.path().join("cmdline")) {
-            looked += 1;
+            checked += 1;
             let line = String::from_utf8_lossy(&line);
             assert!(!line.contains(PASSWORD), "{line}");
         }
     }
-    assert!(looked > 3);
+    assert!(checked > 3);
 }
 
 #[tokio::test]
-async fn through_a_bastion() {
+async fn the_helper_runs_through_a_bastion_and_bastion_errors_are_reported() {
     let (bastion, server) = (Server::start(), Server::start());
     let connector = server.connector();
     let jump_host = Target { host: "door".into(), ..bastion.root() };
@@ -377,16 +378,16 @@ async fn through_a_bastion() {
     let (one, two) = tokio::join!(connector.connect(&behind), connector.connect(&behind));
     let (one, _two) = (one.unwrap(), two.unwrap());
     // Uploads through a bastion are always compressed.
-    let program = large(1, 3);
-    let mut pipe = helper(&one, &server, &program).await;
-    assert!(pipe.uploaded().is_some_and(|sent| sent < program.bytes().len() as u64));
+    let binary = large(1, 3);
+    let mut pipe = helper(&one, &server, &binary).await;
+    assert!(pipe.uploaded().is_some_and(|sent| sent < binary.bytes().len() as u64));
     exchange(&mut pipe, 3_000_000).await;
 
     let closed = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap().port();
     let error = connector.connect(&Target { port: closed, ..behind.clone() }).await.unwrap_err();
     assert!(matches!(&error, Error::Bastion { bastion, .. } if bastion == "door") && error.is_absent(), "{error}");
-    let strange = Target { auth: password("wrong"), user: "ops".into(), ..jump_host };
-    let error = connector.connect(&Target { bastion: Some(Box::new(strange)), ..behind }).await.unwrap_err();
+    let wrong_login = Target { auth: password("wrong"), user: "ops".into(), ..jump_host };
+    let error = connector.connect(&Target { bastion: Some(Box::new(wrong_login)), ..behind }).await.unwrap_err();
     assert!(
         matches!(&error, Error::Bastion { source, .. } if matches!(**source, Error::AuthRefused { .. })),
         "{error}"
@@ -399,8 +400,8 @@ async fn finishing_a_hung_helper_times_out() {
     let trust = Arc::new(Trust::open(server.path("state/known_hosts"), OnUnknownKey::AcceptNew).unwrap());
     let limits = Limits { start: Duration::from_secs(1), ..Limits::default() };
     let session = Connector::new(trust, limits).connect(&server.root()).await.unwrap();
-    let program = Program::new(b"#!/bin/sh\nexec sleep 4\n".as_slice());
-    let pipe = helper(&session, &server, &program).await;
+    let binary = Program::new(b"#!/bin/sh\nexec sleep 4\n".as_slice());
+    let pipe = helper(&session, &server, &binary).await;
     let error = pipe.finish().await.unwrap_err();
     assert!(matches!(error, Error::Timeout { phase: Phase::Finish, .. }), "{error}");
 }
@@ -412,8 +413,8 @@ async fn keepalives_detect_a_frozen_host() {
     let limits = Limits { keepalive: Duration::from_millis(200), keepalive_max: 2, ..Limits::default() };
     let session = Connector::new(trust, limits).connect(&server.root()).await.unwrap();
     // The helper stops its sshd, and resumes it after the keepalives have expired.
-    let program = Program::new(b"#!/bin/sh\nsleep 0.5; kill -STOP $PPID; sleep 3; kill -CONT $PPID\n".as_slice());
-    let mut pipe = helper(&session, &server, &program).await;
+    let binary = Program::new(b"#!/bin/sh\nsleep 0.5; kill -STOP $PPID; sleep 3; kill -CONT $PPID\n".as_slice());
+    let mut pipe = helper(&session, &server, &binary).await;
     let started = Instant::now();
     let error = pipe.recv().await.unwrap_err();
     assert!(matches!(&error, Error::Lost { .. }) && error.is_absent(), "{error}");
@@ -422,14 +423,14 @@ async fn keepalives_detect_a_frozen_host() {
 }
 
 #[tokio::test]
-async fn two_operators_upload_at_once() {
+async fn concurrent_uploads_leave_an_intact_helper() {
     let server = Server::start();
     let connector = server.connector();
-    let program = large(4, 6);
-    let one = async || {
+    let binary = large(4, 6);
+    let upload = async || {
         let session = connector.connect(&server.root()).await.unwrap();
-        exchange(&mut helper(&session, &server, &program).await, 1000).await;
+        exchange(&mut helper(&session, &server, &binary).await, 1000).await;
     };
-    tokio::join!(one(), one(), one());
-    assert!(fs::read(wait_until_verified(&server, &program).await).unwrap() == *program.bytes());
+    tokio::join!(upload(), upload(), upload());
+    assert!(fs::read(wait_until_verified(&server, &binary).await).unwrap() == *binary.bytes());
 }

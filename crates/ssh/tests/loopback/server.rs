@@ -55,7 +55,7 @@ impl Server {
         Self::with("UsePAM no\nPasswordAuthentication yes\nKbdInteractiveAuthentication no\n", None)
     }
 
-    /// `options` end up in sshd_config, `bashrc` in root's home.
+    /// Appends `options` to sshd_config, and installs `bashrc` in root's home.
     pub fn with(options: &str, bashrc: Option<&str>) -> Self {
         assert!(Path::new("/usr/sbin/sshd").exists(), "these tests need openssh-server");
         assert!(Path::new("/usr/bin/sudo").exists(), "these tests need sudo");
@@ -118,8 +118,10 @@ impl Server {
 
     /// Opens a key file, and answers the first passphrase prompt.
     pub fn open(&self, name: &str, passphrase: Option<&str>) -> Result<Auth, Error> {
-        let mut say = |_: &Path, wrong| Ok(passphrase.filter(|_| wrong == 0).map(|text| Secret::new(text.into())));
-        let keys = ready(Keys::new(None)).load_file(&self.path(name), &mut say)?;
+        let mut prompt = |_: &Path, failed_attempts| {
+            Ok(passphrase.filter(|_| failed_attempts == 0).map(|text| Secret::new(text.into())))
+        };
+        let keys = ready(Keys::new(None)).load_file(&self.path(name), &mut prompt)?;
         Ok(Auth::Keys(keys))
     }
 
@@ -161,7 +163,7 @@ impl Drop for Server {
 fn ready<T>(future: impl Future<Output = T>) -> T {
     match std::pin::pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(value) => value,
-        Poll::Pending => panic!("it waits"),
+        Poll::Pending => panic!("the future is not ready"),
     }
 }
 
@@ -170,10 +172,10 @@ pub fn password(text: &str) -> Auth {
 }
 
 pub fn keygen(dir: &Path, name: &str, kind: &str, passphrase: &str) {
-    let made = Command::new("ssh-keygen")
+    let status = Command::new("ssh-keygen")
         .args(["-q", "-t", kind, "-N", passphrase, "-C", "", "-f"])
         .arg(dir.join(name))
         .status()
         .unwrap();
-    assert!(made.success());
+    assert!(status.success());
 }

@@ -71,7 +71,7 @@ impl Bdd {
         (Edge(node.high).negated_if(edge.is_negated()), Edge(node.low).negated_if(edge.is_negated()))
     }
 
-    /// If the variable, then `high`, else `low`; both depend on variables below it only.
+    /// The node for "if the variable at `level`, then `high`, else `low`". Both must depend only on variables below it.
     pub fn decide(&mut self, level: u32, high: Edge, low: Edge) -> Result<Edge, NodeLimitReached> {
         if high == low {
             return Ok(low);
@@ -180,25 +180,25 @@ pub struct Extract {
 
 impl Bdd {
     pub fn extract(&self, root: Edge) -> Extract {
-        let mut new = vec![u32::MAX; root.node() + 1];
-        new[root.node()] = 0;
-        for at in (1..=root.node()).rev().filter(|at| *at > 0) {
-            if new[at] != u32::MAX {
-                let node = &self.store.nodes[at];
-                new[Edge(node.high).node()] = 0;
-                new[Edge(node.low).node()] = 0;
+        let mut new_index = vec![u32::MAX; root.node() + 1];
+        new_index[root.node()] = 0;
+        for index in (1..=root.node()).rev().filter(|index| *index > 0) {
+            if new_index[index] != u32::MAX {
+                let node = &self.store.nodes[index];
+                new_index[Edge(node.high).node()] = 0;
+                new_index[Edge(node.low).node()] = 0;
             }
         }
         let mut nodes = vec![super::store::Node { level: BOTTOM, high: 0, low: 0 }];
-        new[0] = 0;
-        for at in 1..=root.node() {
-            if new[at] != u32::MAX {
-                let old = self.store.nodes[at];
-                new[at] = nodes.len() as u32;
-                let moved = |edge: u32| (new[Edge(edge).node()] << 1) | (edge & 1);
-                nodes.push(super::store::Node { level: old.level, high: moved(old.high), low: moved(old.low) });
+        new_index[0] = 0;
+        for index in 1..=root.node() {
+            if new_index[index] != u32::MAX {
+                let old = self.store.nodes[index];
+                new_index[index] = nodes.len() as u32;
+                let remap = |edge: u32| (new_index[Edge(edge).node()] << 1) | (edge & 1);
+                nodes.push(super::store::Node { level: old.level, high: remap(old.high), low: remap(old.low) });
             }
         }
-        Extract { nodes, root: Edge((new[root.node()] << 1) | (root.0 & 1)) }
+        Extract { nodes, root: Edge((new_index[root.node()] << 1) | (root.0 & 1)) }
     }
 }

@@ -8,7 +8,7 @@ use super::order::{Heuristic, Weights, leaves};
 use super::store::NodeLimitReached;
 use crate::fault_tree::EventId;
 
-/// What a variable of a module's diagram stands for.
+/// The event or submodule that a variable of a module's diagram represents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Leaf {
     Event(EventId),
@@ -16,10 +16,10 @@ pub enum Leaf {
     Module(usize),
 }
 
-/// A module as its diagram.
+/// An independent subtree and its decision diagram.
 #[derive(Clone, Debug)]
 pub struct Module {
-    /// By level.
+    /// Indexed by level.
     pub leaves: Vec<Leaf>,
     /// The root is never negated, so that as a variable of the parent module it is false when no event occurs. If
     /// `negated` is set, the module's function is the negation of the root.
@@ -34,18 +34,18 @@ const ROUNDS: [usize; 4] = [1000, 100, 10, 1];
 /// Above this number of inputs, the order in which they are combined affects the running time.
 const LARGE_GATE: usize = 1000;
 
-/// The least budget that is worth trying.
+/// The smallest node budget that is worth trying.
 const MIN_BUDGET: usize = 20_000;
 
 /// One diagram per module of `modules`, which are in the order of [`super::modules::modules`].
 pub fn diagrams(graph: &Graph, modules: &[usize], limit: usize) -> Result<Vec<Module>, NodeLimitReached> {
     let weights = Weights::new(graph);
-    let mut place = vec![None; graph.nodes.len()];
+    let mut module_index = vec![None; graph.nodes.len()];
     let mut built: Vec<Module> = Vec::with_capacity(modules.len());
-    for (at, root) in modules.iter().enumerate() {
-        let module = with_best_order(graph, *root, &weights, &place, &built, limit)?;
+    for (index, root) in modules.iter().enumerate() {
+        let module = with_best_order(graph, *root, &weights, &module_index, &built, limit)?;
         built.push(module);
-        place[*root] = Some(at);
+        module_index[*root] = Some(index);
     }
     Ok(built)
 }
@@ -54,40 +54,40 @@ fn with_best_order(
     graph: &Graph,
     root: usize,
     weights: &Weights,
-    place: &[Option<usize>],
+    module_index: &[Option<usize>],
     built: &[Module],
     limit: usize,
 ) -> Result<Module, NodeLimitReached> {
     let mut orders: Vec<Vec<usize>> = Vec::new();
     for heuristic in Heuristic::ALL {
-        let order = leaves(graph, root, weights, heuristic, |node| place[node].is_some());
+        let order = leaves(graph, root, weights, heuristic, |node| module_index[node].is_some());
         if !orders.contains(&order) {
             orders.push(order);
         }
     }
-    let mut last = 0;
-    for share in ROUNDS {
-        let budget = (limit / share).max(MIN_BUDGET).min(limit);
-        if budget == last {
+    let mut last_budget = 0;
+    for divisor in ROUNDS {
+        let budget = (limit / divisor).max(MIN_BUDGET).min(limit);
+        if budget == last_budget {
             continue;
         }
-        last = budget;
-        let mut reached = Vec::with_capacity(orders.len());
+        last_budget = budget;
+        let mut attempts = Vec::with_capacity(orders.len());
         for order in orders {
-            match module(graph, root, &order, place, built, budget) {
+            match module(graph, root, &order, module_index, built, budget) {
                 Ok(module) => return Ok(module),
-                Err(progress) => reached.push((progress, order)),
+                Err(progress) => attempts.push((progress, order)),
             }
         }
         // Keep the better half for the next round, best first.
-        reached.sort_by_key(|(progress, _)| *progress);
-        reached.truncate(reached.len().div_ceil(2));
-        orders = reached.into_iter().map(|(_, order)| order).collect();
+        attempts.sort_by_key(|(progress, _)| *progress);
+        attempts.truncate(attempts.len().div_ceil(2));
+        orders = attempts.into_iter().map(|(_, order)| order).collect();
     }
     Err(NodeLimitReached)
 }
 
-/// How far a variable order got; smaller is better. All orders process the gates in the same sequence.
+/// The progress of a failed variable order. Smaller sorts as better. All orders process the gates in the same sequence.
 type Progress = (std::cmp::Reverse<usize>, usize);
 
 /// Builds a module with one variable order. On failure, returns the number of completed gates and the node count after
@@ -96,7 +96,7 @@ fn module(
     graph: &Graph,
     root: usize,
     order: &[usize],
-    place: &[Option<usize>],
+    module_index: &[Option<usize>],
     built: &[Module],
     budget: usize,
 ) -> Result<Module, Progress> {
@@ -105,7 +105,7 @@ fn module(
     let mut variables = Vec::with_capacity(order.len());
     for (level, node) in order.iter().enumerate() {
         let mut edge = bdd.decide(level as u32, Edge::TRUE, Edge::FALSE).map_err(|_| Progress::default())?;
-        variables.push(match (graph.nodes[*node].op, place[*node]) {
+        variables.push(match (graph.nodes[*node].op, module_index[*node]) {
             (Op::Event(event), _) => Leaf::Event(event),
             (_, inner) => {
                 let inner = inner.unwrap_or_default();
@@ -152,14 +152,14 @@ fn signed(edges: &HashMap<usize, Edge>, lit: Lit) -> Edge {
 /// The gates of a module in topological order, which is the order of their indexes.
 pub fn inner_gates<T>(graph: &Graph, root: usize, leaves: &HashMap<usize, T>) -> Vec<usize> {
     let mut seen = std::collections::HashSet::from([root]);
-    let mut open = vec![root];
+    let mut stack = vec![root];
     let mut gates = Vec::new();
-    while let Some(node) = open.pop() {
+    while let Some(node) = stack.pop() {
         if leaves.contains_key(&node) {
             continue;
         }
         gates.push(node);
-        open.extend(graph.nodes[node].inputs.iter().map(|input| input.node()).filter(|child| seen.insert(*child)));
+        stack.extend(graph.nodes[node].inputs.iter().map(|input| input.node()).filter(|child| seen.insert(*child)));
     }
     gates.sort_unstable();
     gates
@@ -177,8 +177,8 @@ fn at_least(bdd: &mut Bdd, k: usize, mut inputs: Vec<Edge>) -> Result<Edge, Node
     row[0] = Edge::TRUE;
     for (above, input) in inputs.iter().enumerate().rev() {
         // At most `above` of the inputs above are true, and the inputs below limit `j` from above.
-        let least = k.saturating_sub(above).max(1);
-        for j in (least..=k.min(count - above)).rev() {
+        let min_j = k.saturating_sub(above).max(1);
+        for j in (min_j..=k.min(count - above)).rev() {
             row[j] = bdd.monotone_choice(*input, row[j - 1], row[j])?;
         }
     }

@@ -37,17 +37,17 @@ impl Counts {
         if self.counts.len() < end {
             self.counts.resize(end, 0);
         }
-        for (mine, theirs) in self.counts[start..end].iter_mut().zip(&other.counts) {
-            *mine = mine.saturating_add(*theirs);
+        for (count, other_count) in self.counts[start..end].iter_mut().zip(&other.counts) {
+            *count = count.saturating_add(*other_count);
         }
     }
 
     /// The counts of all pairwise unions of two families that share no event.
     fn times(&self, other: &Self) -> Self {
         let mut product = Self::default();
-        for (at, count) in self.counts.iter().enumerate() {
-            let counts = other.counts.iter().map(|theirs| count.saturating_mul(*theirs)).collect();
-            product.add(&Self { lowest: other.lowest, counts }, self.lowest + at);
+        for (offset, count) in self.counts.iter().enumerate() {
+            let counts = other.counts.iter().map(|other_count| count.saturating_mul(*other_count)).collect();
+            product.add(&Self { lowest: other.lowest, counts }, self.lowest + offset);
         }
         product
     }
@@ -59,9 +59,9 @@ impl Counts {
     }
 }
 
-/// By order, up to `order` at most; the last module is the top. A number at `u128::MAX` means "at least".
-pub fn counts(modules: &[ModuleSets], order: Option<usize>, most: usize) -> Result<Vec<u128>, TooMany> {
-    let mut of_modules: Vec<Counts> = Vec::with_capacity(modules.len());
+/// The number of cut sets of each order up to `order`. The last module is the top. `u128::MAX` means "at least".
+pub fn counts(modules: &[ModuleSets], order: Option<usize>, max_counters: usize) -> Result<Vec<u128>, TooMany> {
+    let mut module_counts: Vec<Counts> = Vec::with_capacity(modules.len());
     for module in modules {
         let nodes = &module.family.nodes;
         // A node's counts are freed after its last parent has used them.
@@ -71,37 +71,37 @@ pub fn counts(modules: &[ModuleSets], order: Option<usize>, most: usize) -> Resu
             uses[node.low as usize] += 1;
         }
         uses[module.family.root as usize] += 1;
-        let mut of: Vec<Counts> = vec![Counts::default(); nodes.len()];
-        of[UNIT as usize] = Counts::one();
-        let mut held = 0;
-        for (at, node) in nodes.iter().enumerate().skip(2) {
+        let mut node_counts: Vec<Counts> = vec![Counts::default(); nodes.len()];
+        node_counts[UNIT as usize] = Counts::one();
+        let mut stored = 0;
+        for (index, node) in nodes.iter().enumerate().skip(2) {
             let (high, low) = (node.high as usize, node.low as usize);
             let mut sum = match module.leaves[node.level as usize] {
                 Leaf::Event(_) => {
                     let mut sum = Counts::default();
-                    sum.add(&of[high], 1);
+                    sum.add(&node_counts[high], 1);
                     sum
                 }
-                Leaf::Module(inner) => of_modules[inner].times(&of[high]),
+                Leaf::Module(inner) => module_counts[inner].times(&node_counts[high]),
             };
-            sum.add(&of[low], 0);
+            sum.add(&node_counts[low], 0);
             sum.truncate(order);
-            held += sum.counts.len();
-            of[at] = sum;
+            stored += sum.counts.len();
+            node_counts[index] = sum;
             for child in [high, low] {
                 uses[child] -= 1;
                 if uses[child] == 0 {
-                    held -= of[child].counts.len().min(held);
-                    of[child] = Counts::default();
+                    stored -= node_counts[child].counts.len().min(stored);
+                    node_counts[child] = Counts::default();
                 }
             }
-            if held > most {
+            if stored > max_counters {
                 return Err(TooMany);
             }
         }
-        of_modules.push(std::mem::take(&mut of[module.family.root as usize]));
+        module_counts.push(std::mem::take(&mut node_counts[module.family.root as usize]));
     }
-    let Some(top) = of_modules.pop() else { return Ok(Vec::new()) };
+    let Some(top) = module_counts.pop() else { return Ok(Vec::new()) };
     let mut counts = vec![0; top.lowest];
     counts.extend(top.counts);
     debug_assert_eq!(NONE, 0);

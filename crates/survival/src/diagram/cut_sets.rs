@@ -21,12 +21,12 @@ use super::zbdd::{ANY_ORDER, Family, NONE, UNIT, Zbdd};
 /// The minimal cut sets of a module, over its own variables.
 #[derive(Clone, Debug)]
 pub struct ModuleSets {
-    /// By level.
+    /// Indexed by level.
     pub leaves: Vec<Leaf>,
     pub family: Family,
 }
 
-/// From the diagrams of all modules: one family for each.
+/// Computes one family per module from its diagram.
 pub fn from_diagrams(
     modules: &[Module],
     order: Option<usize>,
@@ -40,25 +40,25 @@ pub fn from_diagrams(
 }
 
 /// The cut sets of an edge's function, from those of plain nodes: a negated edge is true without any event.
-fn edge_cut_sets(edge: u32, of_node: impl Fn(usize) -> u32) -> u32 {
+fn edge_cut_sets(edge: u32, node_sets: impl Fn(usize) -> u32) -> u32 {
     let edge = Edge(edge);
     match (edge.is_negated(), edge.node()) {
         (true, _) => UNIT,
         (false, 0) => NONE,
-        (false, node) => of_node(node),
+        (false, node) => node_sets(node),
     }
 }
 
 fn all_cut_sets(module: &Module, limit: usize) -> Result<Family, NodeLimitReached> {
     let mut sets = Zbdd::new(limit);
-    let mut of = vec![NONE; module.diagram.nodes.len()];
-    for (at, node) in module.diagram.nodes.iter().enumerate().skip(1) {
-        let low = edge_cut_sets(node.low, |n| of[n]);
-        let high = edge_cut_sets(node.high, |n| of[n]);
+    let mut families = vec![NONE; module.diagram.nodes.len()];
+    for (index, node) in module.diagram.nodes.iter().enumerate().skip(1) {
+        let low = edge_cut_sets(node.low, |n| families[n]);
+        let high = edge_cut_sets(node.high, |n| families[n]);
         let high = sets.without(high, low)?;
-        of[at] = sets.node(node.level, high, low)?;
+        families[index] = sets.node(node.level, high, low)?;
     }
-    let root = edge_cut_sets(module.diagram.root.0, |n| of[n]);
+    let root = edge_cut_sets(module.diagram.root.0, |n| families[n]);
     Ok(sets.extract(root))
 }
 
@@ -70,47 +70,48 @@ fn cut_sets_up_to(module: &Module, order: usize, limit: usize) -> Result<Family,
         return all_cut_sets(module, limit);
     }
     // Per node, the size of its smallest cut set.
-    let mut least = vec![u32::MAX; nodes.len()];
-    for (at, node) in nodes.iter().enumerate().skip(1) {
-        let through = |edge: u32| match (Edge(edge).is_negated(), Edge(edge).node()) {
+    let mut min_size = vec![u32::MAX; nodes.len()];
+    for (index, node) in nodes.iter().enumerate().skip(1) {
+        let min_size_of = |edge: u32| match (Edge(edge).is_negated(), Edge(edge).node()) {
             (true, _) => 0,
-            (false, inner) => least[inner],
+            (false, inner) => min_size[inner],
         };
-        least[at] = through(node.low).min(through(node.high).saturating_add(1));
+        min_size[index] = min_size_of(node.low).min(min_size_of(node.high).saturating_add(1));
     }
     // Per node, the remaining orders that are needed.
     let width = order + 1;
     let mut needed = vec![false; nodes.len().saturating_mul(width)];
     let mark_needed = |needed: &mut [bool], edge: u32, order: usize| {
-        let (edge, at) = (Edge(edge), Edge(edge).node());
-        if !edge.is_negated() && at > 0 && least[at] as usize <= order {
-            needed[at * width + order] = true;
+        let (edge, index) = (Edge(edge), Edge(edge).node());
+        if !edge.is_negated() && index > 0 && min_size[index] as usize <= order {
+            needed[index * width + order] = true;
         }
     };
     mark_needed(&mut needed, module.diagram.root.0, order);
-    for at in (1..nodes.len()).rev() {
+    for index in (1..nodes.len()).rev() {
         for order in 0..width {
-            if needed[at * width + order] {
-                mark_needed(&mut needed, nodes[at].low, order);
+            if needed[index * width + order] {
+                mark_needed(&mut needed, nodes[index].low, order);
                 if order > 0 {
-                    mark_needed(&mut needed, nodes[at].high, order - 1);
+                    mark_needed(&mut needed, nodes[index].high, order - 1);
                 }
             }
         }
     }
     let mut sets = Zbdd::new(limit);
-    let mut of = vec![NONE; nodes.len() * width];
-    for (at, node) in nodes.iter().enumerate().skip(1) {
+    let mut families = vec![NONE; nodes.len() * width];
+    for (index, node) in nodes.iter().enumerate().skip(1) {
         for order in 0..width {
-            if needed[at * width + order] {
-                let low = edge_cut_sets(node.low, |n| of[n * width + order]);
-                let high = if order == 0 { NONE } else { edge_cut_sets(node.high, |n| of[n * width + order - 1]) };
+            if needed[index * width + order] {
+                let low = edge_cut_sets(node.low, |n| families[n * width + order]);
+                let high =
+                    if order == 0 { NONE } else { edge_cut_sets(node.high, |n| families[n * width + order - 1]) };
                 let high = sets.without(high, low)?;
-                of[at * width + order] = sets.node(node.level, high, low)?;
+                families[index * width + order] = sets.node(node.level, high, low)?;
             }
         }
     }
-    let root = edge_cut_sets(module.diagram.root.0, |n| of[n * width + order]);
+    let root = edge_cut_sets(module.diagram.root.0, |n| families[n * width + order]);
     Ok(sets.extract(root))
 }
 
@@ -124,59 +125,59 @@ pub fn from_gates(
     let weights = Weights::new(graph);
     let negated = graph.negated();
     let order = u32::try_from(order).unwrap_or(ANY_ORDER).min(ANY_ORDER);
-    let mut place = vec![None; graph.nodes.len()];
+    let mut module_index = vec![None; graph.nodes.len()];
     let mut found = Vec::with_capacity(modules.len());
-    for (at, root) in modules.iter().enumerate() {
-        let levels = leaves(graph, *root, &weights, Heuristic::Grouped, |node| place[node].is_some());
+    for (index, root) in modules.iter().enumerate() {
+        let levels = leaves(graph, *root, &weights, Heuristic::Grouped, |node| module_index[node].is_some());
         let mut sets = Zbdd::new(limit);
-        let mut of: HashMap<usize, u32> = HashMap::new();
+        let mut families: HashMap<usize, u32> = HashMap::new();
         let mut variables = Vec::with_capacity(levels.len());
         for (level, node) in levels.iter().enumerate() {
-            of.insert(*node, if order == 0 { NONE } else { sets.node(level as u32, UNIT, NONE)? });
-            variables.push(match (graph.nodes[*node].op, place[*node]) {
+            families.insert(*node, if order == 0 { NONE } else { sets.node(level as u32, UNIT, NONE)? });
+            variables.push(match (graph.nodes[*node].op, module_index[*node]) {
                 (Op::Event(event), _) => Leaf::Event(event),
                 (_, inner) => Leaf::Module(inner.unwrap_or_default()),
             });
         }
-        for node in inner_gates(graph, *root, &of) {
-            let inputs = graph.nodes[node].inputs.iter().map(|input: &Lit| of.get(&input.node()).copied());
+        for node in inner_gates(graph, *root, &families) {
+            let inputs = graph.nodes[node].inputs.iter().map(|input: &Lit| families.get(&input.node()).copied());
             let inputs: Vec<u32> = inputs.map(Option::unwrap_or_default).collect();
             let k = match graph.nodes[node].op {
                 Op::AtLeast(k) => k as usize,
                 _ => inputs.len(),
             };
-            // Not at least k of n: at least n - k + 1 are not.
+            // Negation: fewer than k of n are true if at least n - k + 1 are false.
             let k = if negated[node] { inputs.len() + 1 - k } else { k };
             let family = at_least_cut_sets(&mut sets, k, inputs, order)?;
-            of.insert(node, family);
+            families.insert(node, family);
         }
-        let family = of.get(root).copied().unwrap_or(NONE);
+        let family = families.get(root).copied().unwrap_or(NONE);
         found.push(ModuleSets { leaves: variables, family: sets.extract(family) });
-        place[*root] = Some(at);
+        module_index[*root] = Some(index);
     }
     Ok(found)
 }
 
 /// The cut sets of "at least `k` of the inputs", up to an order.
 fn at_least_cut_sets(sets: &mut Zbdd, k: usize, mut inputs: Vec<u32>, order: u32) -> Result<u32, NodeLimitReached> {
-    let place = |sets: &Zbdd, family: u32| {
+    let sort_key = |sets: &Zbdd, family: u32| {
         let node = sets.store.nodes[family as usize];
         (node.level, sets.store.nodes[node.low as usize].level)
     };
-    inputs.sort_by_key(|family| place(sets, *family));
+    inputs.sort_by_key(|family| sort_key(sets, *family));
     let count = inputs.len();
     let mut row = vec![NONE; k + 1];
     row[0] = UNIT;
     // The largest number of inputs below that a set of the requested order can satisfy. Higher rows are empty.
     let mut reach = 0;
     for (above, input) in inputs.iter().enumerate().rev() {
-        let least = k.saturating_sub(above).max(1);
-        let most = k.min(count - above).min(reach + 1);
-        for j in (least..=most).rev() {
-            let with = sets.product(*input, row[j - 1], order)?;
-            row[j] = sets.union(row[j], with)?;
+        let min_j = k.saturating_sub(above).max(1);
+        let max_j = k.min(count - above).min(reach + 1);
+        for j in (min_j..=max_j).rev() {
+            let with_input = sets.product(*input, row[j - 1], order)?;
+            row[j] = sets.union(row[j], with_input)?;
         }
-        // Rows below `least` are neither updated nor read again.
+        // Rows below `min_j` are neither updated nor read again.
         while reach < k && row[reach + 1] != NONE {
             reach += 1;
         }

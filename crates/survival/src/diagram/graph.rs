@@ -1,8 +1,8 @@
 //! The simplified tree, without constants, duplicates and redundant gates.
 //!
-//! A directed acyclic graph of conjunctions, K/N gates and exclusive ors over signed edges. An or is a negated
-//! conjunction of negations, so that structurally equal subtrees become one node, whichever way they were written, and
-//! nested gates of one kind merge. Nodes come after what they depend on.
+//! A directed acyclic graph of AND, K/N and XOR gates over signed edges. OR is a negated AND of negations, so that
+//! structurally equal subtrees become one node however they were written, and nested gates of one kind merge. Nodes are
+//! in topological order.
 
 use std::collections::HashMap;
 use std::ops::Not;
@@ -29,7 +29,6 @@ impl Lit {
         self.0 & 1 == 1
     }
 
-    /// Negated if `negate`.
     pub fn negated_if(self, negate: bool) -> Self {
         Self(self.0 ^ u32::from(negate))
     }
@@ -45,12 +44,12 @@ impl Not for Lit {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Op {
-    /// Node 0 alone.
+    /// Only node 0.
     False,
     Event(EventId),
     And,
     AtLeast(u32),
-    /// Of two inputs, neither negated.
+    /// Has two inputs, neither of them negated.
     Xor,
 }
 
@@ -64,15 +63,14 @@ pub struct Node {
 pub struct Graph {
     pub nodes: Vec<Node>,
     pub top: Lit,
-    /// By operation and sorted inputs.
+    /// Deduplicates nodes by operation and sorted inputs.
     known: HashMap<(Op, Box<[Lit]>), Lit>,
 }
 
 impl Graph {
     /// Simplifies a tree that [`FaultTree::check`] accepts.
     ///
-    /// # Errors
-    /// A cycle.
+    /// # Errors If the tree has a cycle.
     pub fn new(tree: &FaultTree) -> Result<Self, TreeError> {
         let mut graph = Self::empty();
         let mut gates = vec![Lit::FALSE; tree.gates.len()];
@@ -159,9 +157,9 @@ impl Graph {
     }
 
     fn at_least(&mut self, k: usize, mut inputs: Vec<Lit>) -> Lit {
-        let sure = inputs.iter().filter(|input| **input == Lit::TRUE).count();
+        let true_inputs = inputs.iter().filter(|input| **input == Lit::TRUE).count();
         inputs.retain(|input| input.node() != 0);
-        let k = k.saturating_sub(sure);
+        let k = k.saturating_sub(true_inputs);
         match k {
             0 => Lit::TRUE,
             _ if k > inputs.len() => Lit::FALSE,
@@ -172,40 +170,42 @@ impl Graph {
     }
 
     fn xor(&mut self, a: Lit, b: Lit) -> Lit {
-        let odd = a.is_negated() != b.is_negated();
+        let negate = a.is_negated() != b.is_negated();
         let (a, b) = (a.negated_if(a.is_negated()), b.negated_if(b.is_negated()));
         let plain = match (a, b) {
             _ if a == b => Lit::FALSE,
             (Lit::FALSE, other) | (other, Lit::FALSE) => other,
             _ => self.node(Op::Xor, Box::new([a, b])),
         };
-        plain.negated_if(odd)
+        plain.negated_if(negate)
     }
 
     /// Removes nodes that the top does not depend on, and flattens nested conjunctions that have a single use.
     fn merged(self) -> Self {
         let uses = self.uses();
-        let inner =
+        let is_mergeable =
             |input: Lit| !input.is_negated() && uses[input.node()] == 1 && self.nodes[input.node()].op == Op::And;
         let mut absorbed = vec![false; self.nodes.len()];
-        for node in self.nodes.iter().enumerate().filter(|(at, node)| uses[*at] > 0 && node.op == Op::And) {
-            node.1.inputs.iter().filter(|input| inner(**input)).for_each(|input| absorbed[input.node()] = true);
+        for node in self.nodes.iter().enumerate().filter(|(index, node)| uses[*index] > 0 && node.op == Op::And) {
+            node.1.inputs.iter().filter(|input| is_mergeable(**input)).for_each(|input| absorbed[input.node()] = true);
         }
         let mut merged = Self::empty();
-        let mut new = vec![Lit::FALSE; self.nodes.len()];
-        let translate = |new: &[Lit], input: Lit| new[input.node()].negated_if(input.is_negated());
-        for (at, node) in self.nodes.iter().enumerate().skip(1).filter(|(at, _)| uses[*at] > 0 && !absorbed[*at]) {
+        let mut new_lits = vec![Lit::FALSE; self.nodes.len()];
+        let translate = |new_lits: &[Lit], input: Lit| new_lits[input.node()].negated_if(input.is_negated());
+        for (index, node) in
+            self.nodes.iter().enumerate().skip(1).filter(|(index, _)| uses[*index] > 0 && !absorbed[*index])
+        {
             let mut inputs = Vec::with_capacity(node.inputs.len());
             // An explicit stack, because a chain of conjunctions may be deeper than the call stack allows.
-            let mut open: Vec<Lit> = node.inputs.iter().rev().copied().collect();
-            while let Some(input) = open.pop() {
-                if node.op == Op::And && inner(input) {
-                    open.extend(self.nodes[input.node()].inputs.iter().rev());
+            let mut stack: Vec<Lit> = node.inputs.iter().rev().copied().collect();
+            while let Some(input) = stack.pop() {
+                if node.op == Op::And && is_mergeable(input) {
+                    stack.extend(self.nodes[input.node()].inputs.iter().rev());
                 } else {
-                    inputs.push(translate(&new, input));
+                    inputs.push(translate(&new_lits, input));
                 }
             }
-            new[at] = match node.op {
+            new_lits[index] = match node.op {
                 Op::False => Lit::FALSE,
                 Op::Event(_) => merged.node(node.op, Box::default()),
                 Op::And => merged.and(inputs),
@@ -213,7 +213,7 @@ impl Graph {
                 Op::Xor => inputs.into_iter().fold(Lit::FALSE, |sum, input| merged.xor(sum, input)),
             };
         }
-        merged.top = translate(&new, self.top);
+        merged.top = translate(&new_lits, self.top);
         merged.known = HashMap::new();
         merged
     }
@@ -222,9 +222,9 @@ impl Graph {
     pub fn uses(&self) -> Vec<u32> {
         let mut uses = vec![0u32; self.nodes.len()];
         uses[self.top.node()] = 1;
-        for at in (1..self.nodes.len()).rev().filter(|at| *at <= self.top.node()) {
-            if uses[at] > 0 {
-                self.nodes[at].inputs.iter().for_each(|input| uses[input.node()] += 1);
+        for index in (1..self.nodes.len()).rev().filter(|index| *index <= self.top.node()) {
+            if uses[index] > 0 {
+                self.nodes[index].inputs.iter().for_each(|input| uses[input.node()] += 1);
             }
         }
         uses
@@ -234,8 +234,8 @@ impl Graph {
     fn reached(&self) -> Vec<[bool; 2]> {
         let mut reached = vec![[false; 2]; self.nodes.len()];
         reached[self.top.node()][usize::from(self.top.is_negated())] = true;
-        for (at, node) in self.nodes.iter().enumerate().rev() {
-            let [plain, negated] = reached[at];
+        for (index, node) in self.nodes.iter().enumerate().rev() {
+            let [plain, negated] = reached[index];
             let both = node.op == Op::Xor && (plain || negated);
             for input in &node.inputs {
                 let sign = usize::from(input.is_negated());

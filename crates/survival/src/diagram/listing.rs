@@ -11,7 +11,7 @@ use crate::fault_tree::EventId;
 /// The highest order that is listed. Longer sets are of no use to a reader.
 pub const HIGHEST_ORDER: usize = 127;
 
-/// A set of orders.
+/// A bit set of orders.
 type Orders = u128;
 
 /// The continuation after the current module.
@@ -43,90 +43,90 @@ fn has_sum(a: Orders, b: Orders, order: usize) -> bool {
     (0..=order).any(|part| a >> part & 1 == 1 && b >> (order - part) & 1 == 1)
 }
 
-/// At most `most` sets of up to `order` events, each sorted, ordered by size and then by their events. If the list is
-/// truncated, the sets of the last order are the first ones in the diagram.
-pub fn list(modules: &[ModuleSets], order: usize, most: usize) -> Vec<Vec<EventId>> {
+/// At most `max_sets` sets of up to `order` events, each sorted, ordered by size and then by their events. If the list
+/// is truncated, the sets of the last order are the first ones in the diagram.
+pub fn list(modules: &[ModuleSets], order: usize, max_sets: usize) -> Vec<Vec<EventId>> {
     let Some(top) = modules.len().checked_sub(1) else { return Vec::new() };
     let orders = orders(modules);
     let top_orders = orders[top][modules[top].family.root as usize];
     let mut listed = Vec::new();
     for order in (0..=order.min(HIGHEST_ORDER)).filter(|order| top_orders >> order & 1 == 1) {
-        let mut sets = sets_of_order(modules, &orders, order, most - listed.len());
+        let mut sets = sets_of_order(modules, &orders, order, max_sets - listed.len());
         sets.sort_unstable();
         listed.append(&mut sets);
     }
     listed
 }
 
-/// Per module and node.
+/// The orders of the cut sets of each node, per module.
 fn orders(modules: &[ModuleSets]) -> Vec<Vec<Orders>> {
     let mut all: Vec<Vec<Orders>> = Vec::with_capacity(modules.len());
     for module in modules {
-        let mut of: Vec<Orders> = vec![0, 1];
+        let mut node_orders: Vec<Orders> = vec![0, 1];
         for node in &module.family.nodes[2..] {
             let high = match module.leaves[node.level as usize] {
-                Leaf::Event(_) => of[node.high as usize] << 1,
+                Leaf::Event(_) => node_orders[node.high as usize] << 1,
                 Leaf::Module(inner) => {
                     let root = modules[inner].family.root as usize;
-                    sums(all[inner][root], of[node.high as usize])
+                    sums(all[inner][root], node_orders[node.high as usize])
                 }
             };
-            of.push(high | of[node.low as usize]);
+            node_orders.push(high | node_orders[node.low as usize]);
         }
-        all.push(of);
+        all.push(node_orders);
     }
     all
 }
 
-fn sets_of_order(modules: &[ModuleSets], orders: &[Vec<Orders>], order: usize, most: usize) -> Vec<Vec<EventId>> {
+fn sets_of_order(modules: &[ModuleSets], orders: &[Vec<Orders>], order: usize, max_sets: usize) -> Vec<Vec<EventId>> {
     let top = modules.len() - 1;
     let root = modules[top].family.root;
     let mut sets = Vec::new();
     let mut chosen: Vec<EventId> = Vec::new();
     let mut pending: Vec<Pending> = Vec::new();
-    let mut open = vec![Branch { module: top, node: root, after: None, missing: order, chosen: 0, pending: 0 }];
-    while let Some(mut here) = open.pop() {
-        if sets.len() >= most {
+    let mut stack = vec![Branch { module: top, node: root, after: None, missing: order, chosen: 0, pending: 0 }];
+    while let Some(mut branch) = stack.pop() {
+        if sets.len() >= max_sets {
             break;
         }
-        chosen.truncate(here.chosen);
-        pending.truncate(here.pending);
+        chosen.truncate(branch.chosen);
+        pending.truncate(branch.pending);
         loop {
-            let rest = here.after.map_or(1, |after| pending[after].orders);
-            if here.node == NONE || !has_sum(orders[here.module][here.node as usize], rest, here.missing) {
+            let rest = branch.after.map_or(1, |after| pending[after].orders);
+            if branch.node == NONE || !has_sum(orders[branch.module][branch.node as usize], rest, branch.missing) {
                 break;
             }
-            if here.node == UNIT {
-                let Some(after) = here.after else {
+            if branch.node == UNIT {
+                let Some(after) = branch.after else {
                     let mut set = chosen.clone();
                     set.sort_unstable();
                     sets.push(set);
                     break;
                 };
-                here = Branch {
+                branch = Branch {
                     module: pending[after].module,
                     node: pending[after].node,
                     after: pending[after].after,
-                    ..here
+                    ..branch
                 };
                 continue;
             }
-            let node = modules[here.module].family.nodes[here.node as usize];
-            open.push(Branch { node: node.low, chosen: chosen.len(), pending: pending.len(), ..here });
-            match modules[here.module].leaves[node.level as usize] {
+            let node = modules[branch.module].family.nodes[branch.node as usize];
+            stack.push(Branch { node: node.low, chosen: chosen.len(), pending: pending.len(), ..branch });
+            match modules[branch.module].leaves[node.level as usize] {
                 Leaf::Event(event) => {
                     chosen.push(event);
-                    here.node = node.high;
-                    here.missing = here.missing.wrapping_sub(1);
-                    if here.missing == usize::MAX {
+                    branch.node = node.high;
+                    branch.missing = branch.missing.wrapping_sub(1);
+                    if branch.missing == usize::MAX {
                         break;
                     }
                 }
                 Leaf::Module(inner) => {
-                    let orders = sums(orders[here.module][node.high as usize], rest);
-                    pending.push(Pending { module: here.module, node: node.high, orders, after: here.after });
+                    let orders = sums(orders[branch.module][node.high as usize], rest);
+                    pending.push(Pending { module: branch.module, node: node.high, orders, after: branch.after });
                     let after = Some(pending.len() - 1);
-                    here = Branch { module: inner, node: modules[inner].family.root, after, ..here };
+                    branch = Branch { module: inner, node: modules[inner].family.root, after, ..branch };
                 }
             }
         }

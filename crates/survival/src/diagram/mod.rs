@@ -39,12 +39,12 @@ pub struct CutSetCounts {
     /// Indexed by order, up to the highest order with a cut set. Index 1 is the number of single points of failure, and
     /// index 0 is 1 if the top event is certain. `u128::MAX` means "at least".
     pub by_order: Vec<u128>,
-    /// Whether orders above the one asked for were left out, so that there may be more.
+    /// Whether orders above the requested one were omitted, so that more cut sets may exist.
     pub limited: bool,
 }
 
 impl CutSetCounts {
-    /// Of all orders that were counted; `u128::MAX` means "at least".
+    /// The sum over all counted orders. `u128::MAX` means "at least".
     pub fn total(&self) -> u128 {
         self.by_order.iter().fold(0, |sum: u128, count| sum.saturating_add(*count))
     }
@@ -55,7 +55,7 @@ impl CutSetCounts {
     }
 }
 
-/// The families of all modules, and up to which order they go.
+/// The cut set families of all modules, and their maximum order.
 struct Families {
     order: Option<usize>,
     modules: Vec<ModuleSets>,
@@ -116,7 +116,7 @@ impl Analysis {
         self.graph.top.is_negated() != negated
     }
 
-    /// The probability of the top event, exactly (to rounding).
+    /// The exact probability of the top event.
     ///
     /// # Errors
     /// [`AnalysisError::UnknownProbability`], [`AnalysisError::TooLarge`].
@@ -171,12 +171,12 @@ impl Analysis {
 
     /// The families, up to at least `order`.
     fn families(&mut self, order: Option<usize>) -> Result<&[ModuleSets], AnalysisError> {
-        let reaches = |families: &Families| match (families.order, order) {
+        let covers_order = |families: &Families| match (families.order, order) {
             (None, _) => true,
-            (Some(there), Some(asked)) => there >= asked,
+            (Some(computed), Some(requested)) => computed >= requested,
             (Some(_), None) => false,
         };
-        if !self.families.as_ref().is_some_and(reaches) {
+        if !self.families.as_ref().is_some_and(covers_order) {
             let modules = self.build_families(order)?;
             self.families = Some(Families { order, modules });
         }
@@ -194,7 +194,7 @@ impl Analysis {
         families.map_err(|_| self.too_large(order.is_some()))
     }
 
-    /// Whether the top event is true when no event happens: then the empty set is its one cut set. Needs the families.
+    /// Whether the top event occurs without any basic event, so that the only cut set is empty. Call `families` first.
     fn is_certain(&self) -> bool {
         if self.coherent && self.graph.top.node() != 0 {
             return false;
@@ -205,16 +205,16 @@ impl Analysis {
     /// The number of minimal cut sets of each order, up to `max_order` if it is given. The time depends on the size of
     /// the diagram, not on the number of sets.
     ///
-    /// # Errors
-    /// [`AnalysisError::TooLarge`]; [`AnalysisError::TooManyOrders`] where sets have thousands of different orders.
+    /// # Errors [`AnalysisError::TooLarge`]; [`AnalysisError::TooManyOrders`] if sets have thousands of different
+    /// orders.
     pub fn cut_set_counts(&mut self, max_order: Option<usize>) -> Result<CutSetCounts, AnalysisError> {
         self.families(max_order)?;
         let limited = max_order.is_some_and(|order| order < self.events.len());
         if self.is_certain() {
             return Ok(CutSetCounts { by_order: vec![1], limited: false });
         }
-        let most = self.limits.counts;
-        let counts = counting::counts(self.families(max_order)?, max_order, most);
+        let max_counters = self.limits.counts;
+        let counts = counting::counts(self.families(max_order)?, max_order, max_counters);
         let mut by_order = counts.map_err(|_| AnalysisError::TooManyOrders { tree: self.name.clone() })?;
         while by_order.last() == Some(&0) {
             by_order.pop();
@@ -222,9 +222,9 @@ impl Analysis {
         Ok(CutSetCounts { by_order, limited })
     }
 
-    /// The minimal cut sets up to `max_order` (at most [`HIGHEST_ORDER`]), the smallest first, `max_listed` at most.
-    /// Sets of one size are in the order of their events; where the list ends within a size, which ones are listed is
-    /// deterministic, but not by their names.
+    /// Lists at most `max_listed` minimal cut sets up to `max_order` (at most [`HIGHEST_ORDER`]), smallest first. Sets
+    /// of one size are sorted by event ID. If the list ends within a size, the selection is deterministic but
+    /// arbitrary.
     ///
     /// For a non-coherent tree, these are the minimal sets such that the top event occurs when exactly their events
     /// occur.

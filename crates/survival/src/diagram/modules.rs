@@ -6,7 +6,7 @@
 
 use super::graph::{Graph, Lit, Op};
 
-/// The nodes that are modules, each after the modules below it; the last one is the top's. None if the top is constant.
+/// The root nodes of all modules, submodules first and the top last. Empty if the top is constant.
 pub fn modules(graph: &Graph) -> Vec<usize> {
     let top = graph.top.node();
     if top == 0 {
@@ -17,15 +17,15 @@ pub fn modules(graph: &Graph) -> Vec<usize> {
     let mut clock = 1;
     first[top] = 1;
     let mut path: Vec<(usize, usize)> = vec![(top, 0)];
-    while let Some((node, place)) = path.last_mut() {
+    while let Some((node, next_input)) = path.last_mut() {
         clock += 1;
-        let Some(input) = graph.nodes[*node].inputs.get(*place) else {
+        let Some(input) = graph.nodes[*node].inputs.get(*next_input) else {
             done[*node] = clock;
             last[*node] = clock;
             path.pop();
             continue;
         };
-        *place += 1;
+        *next_input += 1;
         let child = input.node();
         last[child] = clock;
         if first[child] == 0 {
@@ -41,8 +41,8 @@ pub fn modules(graph: &Graph) -> Vec<usize> {
             earliest[node] = earliest[node].min(first[child]).min(earliest[child]);
             latest[node] = latest[node].max(last[child]).max(latest[child]);
         }
-        let gate = !matches!(graph.nodes[node].op, Op::Event(_));
-        if node == top || (gate && earliest[node] > first[node] && latest[node] < done[node]) {
+        let is_gate = !matches!(graph.nodes[node].op, Op::Event(_));
+        if node == top || (is_gate && earliest[node] > first[node] && latest[node] < done[node]) {
             found.push(node);
         }
     }

@@ -36,17 +36,18 @@ pub struct Weights {
 impl Weights {
     pub fn new(graph: &Graph) -> Self {
         let mut size = vec![1u64; graph.nodes.len()];
-        for (at, node) in graph.nodes.iter().enumerate() {
+        for (index, node) in graph.nodes.iter().enumerate() {
             if !node.inputs.is_empty() {
-                size[at] = node.inputs.iter().fold(0, |sum: u64, input| sum.saturating_add(size[input.node()]));
+                size[index] = node.inputs.iter().fold(0, |sum: u64, input| sum.saturating_add(size[input.node()]));
             }
         }
         let uses = graph.uses();
-        let mut cause: Vec<(u32, usize)> = uses.iter().copied().enumerate().map(|(at, uses)| (uses, at)).collect();
-        for (at, node) in graph.nodes.iter().enumerate() {
+        let mut cause: Vec<(u32, usize)> =
+            uses.iter().copied().enumerate().map(|(index, uses)| (uses, index)).collect();
+        for (index, node) in graph.nodes.iter().enumerate() {
             for input in &node.inputs {
-                if cause[input.node()].0 > cause[at].0 {
-                    cause[at] = cause[input.node()];
+                if cause[input.node()].0 > cause[index].0 {
+                    cause[index] = cause[input.node()];
                 }
             }
         }
@@ -54,8 +55,8 @@ impl Weights {
     }
 }
 
-/// The leaves of a module from the top of its diagram down. `is_leaf` says where the module ends: at other modules;
-/// events are leaves anyway.
+/// The variable order of a module, from the top of its diagram down. Events are always leaves, and `is_leaf` identifies
+/// submodules.
 pub fn leaves(
     graph: &Graph,
     root: usize,
@@ -65,9 +66,9 @@ pub fn leaves(
 ) -> Vec<usize> {
     let mut seen = std::collections::HashSet::new();
     let mut order = Vec::new();
-    let mut open = vec![root];
+    let mut stack = vec![root];
     let mut inputs: Vec<usize> = Vec::new();
-    while let Some(node) = open.pop() {
+    while let Some(node) = stack.pop() {
         if !seen.insert(node) {
             continue;
         }
@@ -88,7 +89,7 @@ pub fn leaves(
             Heuristic::SmallFirst => inputs.sort_by_key(|n| weights.size[*n]),
             Heuristic::LargeFirst => inputs.sort_by_key(|n| std::cmp::Reverse(weights.size[*n])),
         }
-        open.extend(inputs.iter().rev());
+        stack.extend(inputs.iter().rev());
     }
     order
 }

@@ -24,9 +24,10 @@ impl Chance {
     }
 }
 
-/// How much an event matters for the top event. With P the probability of the top, p that of the event, and P₁ and P₀
-/// those of the top when the event is certain and when it is impossible. The formulas are those of NUREG/CR-3385
-/// (Vesely and others 1983) and of SCRAM's report, where `fussell_vesely` is called CIF and `diagnosis` DIF.
+/// The importance measures of an event. P is the probability of the top event, and p that of this event. P₁ and P₀ are
+/// the probabilities of the top event when this event is certain and impossible. The formulas are those of
+/// NUREG/CR-3385 (Vesely and others 1983) and of SCRAM's report, where `fussell_vesely` is called CIF and `diagnosis`
+/// DIF.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Importance {
     pub event: EventId,
@@ -49,18 +50,18 @@ fn evaluate(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> (Vec<Vec<C
     let mut roots: Vec<Chance> = Vec::with_capacity(modules.len());
     let mut nodes = Vec::with_capacity(modules.len());
     for module in modules {
-        let mut of = Vec::with_capacity(module.diagram.nodes.len());
-        of.push(Chance { yes: 0.0, no: 1.0 });
+        let mut node_chances = Vec::with_capacity(module.diagram.nodes.len());
+        node_chances.push(Chance { yes: 0.0, no: 1.0 });
         for node in &module.diagram.nodes[1..] {
             let variable = leaf(module.leaves[node.level as usize], event, &roots);
-            let (high, low) = (edge_chance(&of, node.high), edge_chance(&of, node.low));
-            of.push(Chance {
+            let (high, low) = (edge_chance(&node_chances, node.high), edge_chance(&node_chances, node.low));
+            node_chances.push(Chance {
                 yes: variable.yes * high.yes + variable.no * low.yes,
                 no: variable.yes * high.no + variable.no * low.no,
             });
         }
-        roots.push(edge_chance(&of, module.diagram.root.0));
-        nodes.push(of);
+        roots.push(edge_chance(&node_chances, module.diagram.root.0));
+        nodes.push(node_chances);
     }
     (nodes, roots)
 }
@@ -72,12 +73,12 @@ fn leaf(leaf: Leaf, event: &dyn Fn(EventId) -> Chance, roots: &[Chance]) -> Chan
     }
 }
 
-fn edge_chance(of: &[Chance], edge: u32) -> Chance {
+fn edge_chance(node_chances: &[Chance], edge: u32) -> Chance {
     let edge = Edge(edge);
-    of[edge.node()].negated_if(edge.is_negated())
+    node_chances[edge.node()].negated_if(edge.is_negated())
 }
 
-/// The chance of the last module's root.
+/// The probability of the last module's root.
 pub fn top(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> Chance {
     evaluate(modules, event).1.pop().unwrap_or(Chance { yes: 0.0, no: 1.0 })
 }
@@ -85,27 +86,28 @@ pub fn top(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> Chance {
 /// Below this share of P, P₁ and P₀ are recomputed, because the difference would suffer catastrophic cancellation.
 const CANCELLATION_THRESHOLD: f64 = 1e-6;
 
-/// The importance of every event that the top depends on, by event; `negated` says that the top is the negation of the
-/// last module's root. One walk up and one down over the diagrams, however many events there are.
+/// The importance of every event that the top depends on, sorted by event. If `negated`, the top is the negation of the
+/// last module's root. Needs one upward and one downward pass, regardless of the number of events.
 pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> Chance) -> Vec<Importance> {
     let Some(last) = modules.len().checked_sub(1) else { return Vec::new() };
     let (nodes, roots) = evaluate(modules, event);
     let total = roots[last].negated_if(negated).yes;
-    // The derivative of the top's probability by each module's, and by each event's.
+    // The derivatives of the top's probability with respect to that of each module and each event.
     let mut by_module = vec![0.0; modules.len()];
     by_module[last] = if negated { -1.0 } else { 1.0 };
     let mut found = Vec::new();
-    for (place, module) in modules.iter().enumerate().rev() {
-        let of = &nodes[place];
-        let mut by_node = vec![0.0; of.len()];
+    for (index, module) in modules.iter().enumerate().rev() {
+        let node_chances = &nodes[index];
+        let mut by_node = vec![0.0; node_chances.len()];
         let mut by_level = vec![0.0; module.leaves.len()];
         let root = module.diagram.root;
-        by_node[root.node()] = if root.is_negated() { -by_module[place] } else { by_module[place] };
+        by_node[root.node()] = if root.is_negated() { -by_module[index] } else { by_module[index] };
         for (number, node) in module.diagram.nodes.iter().enumerate().skip(1).rev() {
             let weight: f64 = by_node[number];
             let level = node.level as usize;
             let variable = leaf(module.leaves[level], event, &roots);
-            by_level[level] += weight * (edge_chance(of, node.high).yes - edge_chance(of, node.low).yes);
+            by_level[level] +=
+                weight * (edge_chance(node_chances, node.high).yes - edge_chance(node_chances, node.low).yes);
             for (edge, share) in [(Edge(node.high), variable.yes), (Edge(node.low), variable.no)] {
                 by_node[edge.node()] += if edge.is_negated() { -weight * share } else { weight * share };
             }
@@ -122,22 +124,23 @@ pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> 
         let known = |other| if other == id { Chance::of(f64::from(u8::from(happened))) } else { event(other) };
         top(modules, &known).negated_if(negated).yes
     };
-    let complete = |(id, birnbaum): (EventId, f64)| {
+    let measures = |(id, birnbaum): (EventId, f64)| {
         let chance = event(id);
-        let with = total + chance.no * birnbaum;
-        let with = if with < total * CANCELLATION_THRESHOLD { given(id, true) } else { with };
-        let without = total - chance.yes * birnbaum;
-        let without = if without < total * CANCELLATION_THRESHOLD { given(id, false) } else { without };
+        let with_event = total + chance.no * birnbaum;
+        let with_event = if with_event < total * CANCELLATION_THRESHOLD { given(id, true) } else { with_event };
+        let without_event = total - chance.yes * birnbaum;
+        let without_event =
+            if without_event < total * CANCELLATION_THRESHOLD { given(id, false) } else { without_event };
         let share = |part: f64| if total > 0.0 { part / total } else { 0.0 };
         Importance {
             event: id,
             probability: chance.yes,
             birnbaum,
             fussell_vesely: share(chance.yes * birnbaum),
-            diagnosis: share(chance.yes * with),
-            raw: share(with),
-            rrw: if without > 0.0 {
-                total / without
+            diagnosis: share(chance.yes * with_event),
+            raw: share(with_event),
+            rrw: if without_event > 0.0 {
+                total / without_event
             } else if total > 0.0 {
                 f64::INFINITY
             } else {
@@ -145,7 +148,7 @@ pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> 
             },
         }
     };
-    found.into_iter().map(complete).collect()
+    found.into_iter().map(measures).collect()
 }
 
 impl Chance {

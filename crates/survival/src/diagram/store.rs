@@ -4,7 +4,6 @@
 //! collection: a store lives for one construction, and the result is copied out. Children are created before their
 //! parents, so index order is a bottom-up traversal without recursion.
 
-/// The node limit was reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeLimitReached;
 
@@ -16,7 +15,7 @@ pub struct Node {
     pub low: u32,
 }
 
-/// Below every variable.
+/// The level of the terminals, below every variable.
 pub const BOTTOM: u32 = u32::MAX;
 
 #[derive(Clone, Copy)]
@@ -74,24 +73,24 @@ impl Store {
         if self.nodes.len() >= self.limit {
             return Err(NodeLimitReached);
         }
-        let made = self.nodes.len() as u32;
+        let index = self.nodes.len() as u32;
         self.nodes.push(wanted);
-        self.index[slot] = made;
+        self.index[slot] = index;
         if self.nodes.len() * 4 > self.index.len() * 3 {
             self.grow();
         }
-        Ok(made)
+        Ok(index)
     }
 
     fn grow(&mut self) {
         let size = self.index.len() * 2;
         self.index = vec![0; size];
-        for (at, node) in self.nodes.iter().enumerate().filter(|(_, node)| node.level != BOTTOM) {
+        for (number, node) in self.nodes.iter().enumerate().filter(|(_, node)| node.level != BOTTOM) {
             let mut slot = hash3(node.level, node.high, node.low) & (size - 1);
             while self.index[slot] != 0 {
                 slot = (slot + 1) & (size - 1);
             }
-            self.index[slot] = at as u32;
+            self.index[slot] = number as u32;
         }
         if self.cache.len() < MAX_CACHE_SLOTS.min(size / 2) {
             let old = std::mem::replace(&mut self.cache, vec![EMPTY_ENTRY; size / 2]);

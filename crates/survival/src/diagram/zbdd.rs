@@ -7,17 +7,17 @@
 
 use super::store::{Node, NodeLimitReached, Store};
 
-/// No set at all.
+/// The empty family.
 pub const NONE: u32 = 0;
-/// The empty set.
+/// The family that contains only the empty set.
 pub const UNIT: u32 = 1;
 
 const WITHOUT: u32 = 0;
 const UNION: u32 = 1;
-/// The product with an order limit: the limit is added.
+/// The cache key of a product is this value plus its order limit.
 const PRODUCT: u32 = 16;
 
-/// No limit of the order.
+/// An unlimited order.
 pub const ANY_ORDER: u32 = u32::MAX - PRODUCT;
 
 /// A pending step. Results are passed on a stack of values.
@@ -88,7 +88,7 @@ impl Zbdd {
         self.run(Task::Without(p, q))
     }
 
-    /// The minimal sets of both.
+    /// The minimal sets of the union of `p` and `q`.
     pub fn union(&mut self, p: u32, q: u32) -> Result<u32, NodeLimitReached> {
         self.run(Task::Union(p, q))
     }
@@ -220,7 +220,7 @@ impl Zbdd {
         if self.push_cached(PRODUCT + order, p, q) {
             return;
         }
-        let less = if order == ANY_ORDER { order } else { order - 1 };
+        let reduced_order = if order == ANY_ORDER { order } else { order - 1 };
         let (a, b) = (self.store.nodes[p as usize], self.store.nodes[q as usize]);
         let level = a.level.min(b.level);
         self.tasks.push(Task::ThenMinimal { level });
@@ -228,18 +228,18 @@ impl Zbdd {
             (true, true) => {
                 self.tasks.push(Task::Product(a.low, b.low, order));
                 self.tasks.push(Task::ThenUnion);
-                self.tasks.push(Task::Product(a.low, b.high, less));
+                self.tasks.push(Task::Product(a.low, b.high, reduced_order));
                 self.tasks.push(Task::ThenUnion);
-                self.tasks.push(Task::Product(a.high, b.low, less));
-                self.tasks.push(Task::Product(a.high, b.high, less));
+                self.tasks.push(Task::Product(a.high, b.low, reduced_order));
+                self.tasks.push(Task::Product(a.high, b.high, reduced_order));
             }
             (true, false) => {
                 self.tasks.push(Task::Product(a.low, q, order));
-                self.tasks.push(Task::Product(a.high, q, less));
+                self.tasks.push(Task::Product(a.high, q, reduced_order));
             }
             _ => {
                 self.tasks.push(Task::Product(p, b.low, order));
-                self.tasks.push(Task::Product(p, b.high, less));
+                self.tasks.push(Task::Product(p, b.high, reduced_order));
             }
         }
     }
@@ -255,24 +255,28 @@ pub struct Family {
 
 impl Zbdd {
     pub fn extract(&self, root: u32) -> Family {
-        let mut new = vec![u32::MAX; (root as usize + 1).max(2)];
-        new[root as usize] = 0;
-        for at in (2..new.len()).rev() {
-            if new[at] != u32::MAX {
-                let node = self.store.nodes[at];
-                new[node.high as usize] = 0;
-                new[node.low as usize] = 0;
+        let mut new_index = vec![u32::MAX; (root as usize + 1).max(2)];
+        new_index[root as usize] = 0;
+        for index in (2..new_index.len()).rev() {
+            if new_index[index] != u32::MAX {
+                let node = self.store.nodes[index];
+                new_index[node.high as usize] = 0;
+                new_index[node.low as usize] = 0;
             }
         }
         let mut nodes = self.store.nodes[..2].to_vec();
-        (new[0], new[1]) = (NONE, UNIT);
-        for at in 2..new.len() {
-            if new[at] != u32::MAX {
-                let old = self.store.nodes[at];
-                new[at] = nodes.len() as u32;
-                nodes.push(Node { level: old.level, high: new[old.high as usize], low: new[old.low as usize] });
+        (new_index[0], new_index[1]) = (NONE, UNIT);
+        for index in 2..new_index.len() {
+            if new_index[index] != u32::MAX {
+                let old = self.store.nodes[index];
+                new_index[index] = nodes.len() as u32;
+                nodes.push(Node {
+                    level: old.level,
+                    high: new_index[old.high as usize],
+                    low: new_index[old.low as usize],
+                });
             }
         }
-        Family { nodes, root: new[root as usize] }
+        Family { nodes, root: new_index[root as usize] }
     }
 }

@@ -18,7 +18,6 @@ pub struct Builder {
 }
 
 impl Builder {
-    /// Starts an empty tree.
     pub fn new(name: impl Into<String>) -> Self {
         Self { name: name.into(), ..Self::default() }
     }
@@ -39,24 +38,21 @@ impl Builder {
         Input::Event(id)
     }
 
-    /// Adds a named gate.
     pub fn gate(&mut self, name: impl Into<String>, kind: GateKind, inputs: impl IntoIterator<Item = Input>) -> Input {
         let id = GateId(self.gates.len());
         self.gates.push(Gate { name: name.into(), kind, inputs: inputs.into_iter().collect() });
         Input::Gate(id)
     }
 
-    /// True when all inputs are.
     pub fn and(&mut self, inputs: impl IntoIterator<Item = Input>) -> Input {
         self.anonymous(GateKind::And, inputs)
     }
 
-    /// True when some input is.
     pub fn or(&mut self, inputs: impl IntoIterator<Item = Input>) -> Input {
         self.anonymous(GateKind::Or, inputs)
     }
 
-    /// True when at least `k` inputs are.
+    /// A gate that is true if at least `k` inputs are true.
     pub fn at_least(&mut self, k: usize, inputs: impl IntoIterator<Item = Input>) -> Input {
         self.anonymous(GateKind::AtLeast(k), inputs)
     }
@@ -71,7 +67,7 @@ impl Builder {
         gate
     }
 
-    /// The tree with that top event, checked.
+    /// Validates and returns the tree with this top event.
     ///
     /// # Errors
     /// If [`FaultTree::check`] fails, or an event was added with two probabilities.
@@ -90,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn gates_share_an_event() {
+    fn an_event_shared_by_several_gates_is_stored_once() {
         let mut tree = Builder::new("database");
         let rack = tree.event("rack a", 1e-4);
         let down = ["db1", "db2", "db3"].map(|host| tree.event(host, 1e-3)).map(|host| tree.or([host, rack]));

@@ -74,10 +74,10 @@ impl FaultTree {
     /// # Errors
     /// [`TreeError::Cycle`] with the cycle's path. All IDs must exist.
     pub(crate) fn evaluation_order(&self, starts: impl Iterator<Item = GateId>) -> Result<Vec<GateId>, TreeError> {
-        depth_first(self.gates.len(), starts.map(|g| g.0), |gate, place| {
-            let gates = self.gates[gate].inputs.iter().enumerate().skip(place);
-            gates.into_iter().find_map(|(at, input)| match input {
-                Input::Gate(next) => Some((at, next.0)),
+        depth_first(self.gates.len(), starts.map(|g| g.0), |gate, start| {
+            let gates = self.gates[gate].inputs.iter().enumerate().skip(start);
+            gates.into_iter().find_map(|(index, input)| match input {
+                Input::Gate(next) => Some((index, next.0)),
                 _ => None,
             })
         })
@@ -107,14 +107,14 @@ pub(crate) fn depth_first(
             marks[start] = Mark::Open;
             path.push((start, 0));
         }
-        while let Some((node, place)) = path.last_mut() {
-            let Some((at, child)) = next(*node, *place) else {
+        while let Some((node, next_index)) = path.last_mut() {
+            let Some((index, child)) = next(*node, *next_index) else {
                 marks[*node] = Mark::Done;
                 order.push(*node);
                 path.pop();
                 continue;
             };
-            *place = at + 1;
+            *next_index = index + 1;
             match marks[child] {
                 Mark::Done => {}
                 Mark::New => {

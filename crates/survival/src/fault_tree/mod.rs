@@ -1,4 +1,4 @@
-//! Fault trees in the terms of IEC 61025: a top event, gates between, basic events below.
+//! Fault trees in the terms of IEC 61025: a top event, gates and basic events.
 //!
 //! A tree is an arena: gates refer to their inputs by index, so gates and events can be shared. The fields are public
 //! and unvalidated. [`FaultTree::check`] validates them, and [`crate::diagram::Analysis`] calls it first. Use
@@ -55,24 +55,24 @@ impl From<bool> for Input {
     }
 }
 
-/// When a gate is true.
+/// The condition under which a gate is true.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum GateKind {
-    /// All inputs are; with no input, true.
+    /// All inputs are true, or there is no input.
     And,
-    /// Some input is; with no input, false.
+    /// At least one input is true.
     Or,
-    /// At least so many inputs are (K/N). An input that is listed twice counts twice.
+    /// At least this many inputs are true (K/N). An input that is listed twice counts twice.
     AtLeast(usize),
-    /// At least `min` and at most `max` inputs are.
+    /// At least `min` and at most `max` inputs are true.
     Cardinality { min: usize, max: usize },
-    /// Its one input is not.
+    /// Its only input is false.
     Not,
-    /// An odd number of inputs is.
+    /// An odd number of inputs is true.
     Xor,
-    /// Not all inputs are.
+    /// At least one input is false.
     Nand,
-    /// No input is.
+    /// All inputs are false.
     Nor,
     /// Its two inputs are both true or both false.
     Iff,

@@ -1,9 +1,9 @@
-//! Common-cause groups: one cause that fails several members at once, as events of their own.
+//! Common-cause failure groups: a cause that fails several members at once becomes a separate basic event.
 //!
 //! With n members and total probability Q of each, Qₖ is the probability of the event that fails exactly a given k of
 //! them. The models and their formulas are those of NUREG/CR-4780 (Mosleh and others 1988) and the Open-PSA MEF.
 
-/// How the probability is split over the numbers of members that fail together.
+/// The common-cause failure model, which splits the probability by the number of members that fail together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Split {
     BetaFactor,
@@ -24,7 +24,7 @@ impl Split {
         })
     }
 
-    /// The number of members failing together that the first factor is of.
+    /// The level of the first factor: the number of members that fail together.
     pub fn first_level(self, members: usize) -> usize {
         match self {
             Self::BetaFactor => members,
@@ -56,7 +56,11 @@ impl Split {
             }
             Self::AlphaFactor => {
                 let sum: f64 = factors.iter().zip(1u32..).map(|(alpha, k)| alpha * f64::from(k)).sum();
-                factors.iter().enumerate().map(|(at, alpha)| (at + 1) as f64 * alpha / (among(at + 1) * sum)).collect()
+                factors
+                    .iter()
+                    .enumerate()
+                    .map(|(index, alpha)| (index + 1) as f64 * alpha / (among(index + 1) * sum))
+                    .collect()
             }
             Self::PhiFactor => factors.to_vec(),
         }
@@ -64,7 +68,7 @@ impl Split {
 }
 
 fn combinations(n: usize, k: usize) -> f64 {
-    (0..k).fold(1.0, |product, at| product * (n - at) as f64 / (at + 1) as f64)
+    (0..k).fold(1.0, |product, i| product * (n - i) as f64 / (i + 1) as f64)
 }
 
 /// All sets of `size` out of `members`, in lexicographic order.
@@ -76,9 +80,11 @@ pub fn subsets(members: usize, size: usize) -> Vec<Vec<usize>> {
     }
     loop {
         sets.push(set.clone());
-        let Some(place) = (0..size).rev().find(|place| set[*place] < members - size + place) else { return sets };
-        set[place] += 1;
-        for after in place + 1..size {
+        let Some(position) = (0..size).rev().find(|position| set[*position] < members - size + position) else {
+            return sets;
+        };
+        set[position] += 1;
+        for after in position + 1..size {
             set[after] = set[after - 1] + 1;
         }
     }

@@ -12,7 +12,6 @@ pub struct OpenPsaError {
     pub problem: Problem,
 }
 
-/// What is wrong.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum Problem {
     #[error("this is not well-formed XML: {0}")]

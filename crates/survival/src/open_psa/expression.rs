@@ -1,6 +1,6 @@
 //! The stochastic layer: evaluates parameters and expressions to point estimates.
 //!
-//! A random deviate stands for its mean, which is also what SCRAM takes outside uncertainty analysis. Times are hours.
+//! A random deviate evaluates to its mean, as in SCRAM without uncertainty analysis. Times are in hours.
 
 use std::collections::HashMap;
 
@@ -29,7 +29,7 @@ pub struct Parameters<'a> {
 pub struct Evaluator<'s, 'a> {
     pub sources: &'s Sources<'a>,
     pub parameters: &'s Parameters<'a>,
-    /// Hours.
+    /// In hours.
     pub mission_time: f64,
 }
 
@@ -39,7 +39,7 @@ impl<'a> Parameters<'a> {
         local.or_else(|| self.by_name.get(name)).or_else(|| self.by_path.get(name)).copied()
     }
 
-    /// Computes the values of all parameters, each after those that it uses.
+    /// Computes the values of all parameters, in dependency order.
     pub fn evaluate(&mut self, sources: &Sources<'a>, mission_time: f64) -> Result<(), OpenPsaError> {
         let mut uses = Vec::with_capacity(self.defined.len());
         for parameter in &self.defined {
@@ -51,7 +51,7 @@ impl<'a> Parameters<'a> {
             }
             uses.push(used);
         }
-        let next = |node: usize, place: usize| uses[node].get(place).map(|child| (place, *child));
+        let next = |node: usize, index: usize| uses[node].get(index).map(|child| (index, *child));
         let order = depth_first(self.defined.len(), 0..self.defined.len(), next).map_err(|path| {
             let names: Vec<&str> = path.iter().take(20).map(|at| self.defined[*at].name.as_str()).collect();
             let at = path.first().map_or(self.defined[0].element.at(), |first| self.defined[*first].element.at());
@@ -92,7 +92,8 @@ pub fn boolean(sources: &Sources<'_>, element: Element<'_>) -> Result<bool, Open
     }
 }
 
-/// The probability of an exponential law: 1 − e^(−rate · time), without loss of digits when it is small.
+/// The exponential distribution's failure probability: 1 − e^(−rate · time), without loss of precision when it is
+/// small.
 fn exponential(rate: f64, time: f64) -> f64 {
     -(-rate * time).exp_m1()
 }
@@ -107,8 +108,8 @@ impl Evaluator<'_, '_> {
         }
     }
 
-    fn arity(&self, element: Element<'_>, needs: &str, has: usize) -> OpenPsaError {
-        let problem = Problem::Arity { element: element.tag().to_owned(), needs: needs.to_owned(), has };
+    fn arity(&self, element: Element<'_>, expected: &str, actual: usize) -> OpenPsaError {
+        let problem = Problem::Arity { element: element.tag().to_owned(), needs: expected.to_owned(), has: actual };
         self.sources.error(element.at(), problem)
     }
 
@@ -147,7 +148,7 @@ impl Evaluator<'_, '_> {
         }
         let arguments: Vec<f64> =
             element.content().map(|argument| self.value(argument, base)).collect::<Result<_, _>>()?;
-        let has = arguments.len();
+        let count = arguments.len();
         let result = match (element.tag(), arguments.as_slice()) {
             ("neg", [x]) => -x,
             ("abs", [x]) => x.abs(),
@@ -174,7 +175,7 @@ impl Evaluator<'_, '_> {
             ("div", [first, rest @ ..]) => rest.iter().fold(*first, |left, x| left / x),
             ("min", [_, ..]) => arguments.iter().copied().fold(f64::INFINITY, f64::min),
             ("max", [_, ..]) => arguments.iter().copied().fold(f64::NEG_INFINITY, f64::max),
-            ("mean", [_, ..]) => arguments.iter().sum::<f64>() / has as f64,
+            ("mean", [_, ..]) => arguments.iter().sum::<f64>() / count as f64,
             ("not", [x]) => truth(*x == 0.0),
             ("and", [_, ..]) => truth(arguments.iter().all(|x| *x != 0.0)),
             ("or", [_, ..]) => truth(arguments.iter().any(|x| *x != 0.0)),
@@ -189,8 +190,8 @@ impl Evaluator<'_, '_> {
             ("GLM", [on_demand, failure, repair, time]) => {
                 // A repairable component that may also fail on demand.
                 let both = failure + repair;
-                let settled = failure / both;
-                settled - (settled - on_demand) * (-both * time).exp()
+                let steady_state = failure / both;
+                steady_state - (steady_state - on_demand) * (-both * time).exp()
             }
             ("Weibull", [scale, shape, shift, time]) => {
                 if time <= shift {
@@ -199,23 +200,25 @@ impl Evaluator<'_, '_> {
                     -(-((time - shift) / scale).powf(*shape)).exp_m1()
                 }
             }
-            ("periodic-test", [rate, between, first, time]) => periodic(*rate, f64::INFINITY, *between, *first, *time),
-            ("periodic-test", [rate, repair, between, first, time]) => {
-                periodic(*rate, *repair, *between, *first, *time)
+            ("periodic-test", [rate, interval, first, time]) => {
+                periodic(*rate, f64::INFINITY, *interval, *first, *time)
+            }
+            ("periodic-test", [rate, repair, interval, first, time]) => {
+                periodic(*rate, *repair, *interval, *first, *time)
             }
             ("periodic-test", [_, _, _, _, _, _, _, _, _, _, _]) => {
                 return Err(self.unsupported(element, "use the form with four or five arguments"));
             }
             ("uniform-deviate", [low, high]) => low.midpoint(*high),
             ("normal-deviate", [mean, _]) => *mean,
-            // With a mean and an error factor; with the mean and the deviation of the logarithm.
+            // Three arguments start with the mean. Two are the mean and the standard deviation of the logarithm.
             ("lognormal-deviate", [mean, _, _]) => *mean,
             ("lognormal-deviate", [mu, sigma]) => (mu + sigma * sigma / 2.0).exp(),
             ("gamma-deviate", [shape, scale]) => shape * scale,
             ("beta-deviate", [alpha, beta]) => alpha / (alpha + beta),
             (tag, _) => {
                 return Err(match expected(tag) {
-                    Some(needs) => self.arity(element, needs, has),
+                    Some(needs) => self.arity(element, needs, count),
                     None => self.sources.error(element.at(), Problem::Unexpected { element: tag.to_owned() }),
                 });
             }
@@ -268,14 +271,14 @@ impl Evaluator<'_, '_> {
     }
 }
 
-/// The unavailability of a component with failure rate `rate` that is tested at `first` and then every `between` hours.
-/// Detected failures are repaired at the rate `repair`, or immediately if it is infinite.
-fn periodic(rate: f64, repair: f64, between: f64, first: f64, time: f64) -> f64 {
+/// The unavailability of a component with failure rate `rate` that is tested at `first` and then every `interval`
+/// hours. Detected failures are repaired at the rate `repair`, or immediately if it is infinite.
+fn periodic(rate: f64, repair: f64, interval: f64, first: f64, time: f64) -> f64 {
     if time <= first {
         return exponential(rate, time);
     }
-    let tests = ((time - first) / between).floor();
-    let rest = time - first - tests * between;
+    let tests = ((time - first) / interval).floor();
+    let rest = time - first - tests * interval;
     // The unavailability at time `t` after a test that found it working, and after one that started a repair.
     let from_working = |t: f64| exponential(rate, t);
     let from_repair = |t: f64| {
@@ -292,11 +295,11 @@ fn periodic(rate: f64, repair: f64, between: f64, first: f64, time: f64) -> f64 
     };
     if repair.is_infinite() {
         // At the instant of a test, a failure since the previous test is not yet repaired.
-        return from_working(if rest > 0.0 { rest } else { between });
+        return from_working(if rest > 0.0 { rest } else { interval });
     }
     // The unavailability at a test follows the recurrence carry · down + new, summed here over all tests.
-    let new = from_working(between);
-    let carry = from_repair(between) - new;
+    let new = from_working(interval);
+    let carry = from_repair(interval) - new;
     let powers = carry.powf(tests);
     let sum = if carry == 1.0 { tests } else { (1.0 - powers) / (1.0 - carry) };
     let down = powers * exponential(rate, first) + new * sum;

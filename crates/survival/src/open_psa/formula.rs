@@ -6,7 +6,6 @@ use super::names::{Named, Names};
 use super::source::{Element, Sources};
 use crate::fault_tree::{EventId, Gate, GateId, GateKind, Input};
 
-/// Turns formulas into gates of the arena.
 pub struct Formulas<'s, 'a> {
     pub sources: &'s Sources<'a>,
     pub names: &'s Names,
@@ -18,8 +17,8 @@ impl<'a> Formulas<'_, 'a> {
     pub fn define(&mut self, gate: usize, definition: Element<'a>, base: &str) -> Result<(), OpenPsaError> {
         let mut content = definition.content();
         let (Some(formula), 0) = (content.next(), content.count()) else {
-            let has = definition.content().count();
-            return Err(self.arity(definition, "one formula", has));
+            let count = definition.content().count();
+            return Err(self.arity(definition, "one formula", count));
         };
         if let Some(kind) = self.connective(formula)? {
             let inputs = self.inputs(formula, kind, base, gate)?;
@@ -32,8 +31,8 @@ impl<'a> Formulas<'_, 'a> {
         Ok(())
     }
 
-    fn arity(&self, element: Element<'_>, needs: &str, has: usize) -> OpenPsaError {
-        let problem = Problem::Arity { element: element.tag().to_owned(), needs: needs.to_owned(), has };
+    fn arity(&self, element: Element<'_>, expected: &str, actual: usize) -> OpenPsaError {
+        let problem = Problem::Arity { element: element.tag().to_owned(), needs: expected.to_owned(), has: actual };
         self.sources.error(element.at(), problem)
     }
 
@@ -69,18 +68,18 @@ impl<'a> Formulas<'_, 'a> {
     ) -> Result<Vec<Input>, OpenPsaError> {
         let inputs: Vec<Input> =
             formula.content().map(|input| self.input(input, base, gate)).collect::<Result<_, _>>()?;
-        let has = inputs.len();
-        // An exclusive or of three: the format leaves open whether it means one or an odd number of them.
+        let count = inputs.len();
+        // XOR needs exactly two inputs: for more, Open-PSA does not define whether one or an odd number must be true.
         let exact = if kind == GateKind::Xor { Some(2) } else { kind.arity() };
-        if let Some(needs) = exact.filter(|needs| *needs != has) {
-            return Err(self.arity(formula, &format!("exactly {needs} argument(s)"), has));
+        if let Some(expected) = exact.filter(|expected| *expected != count) {
+            return Err(self.arity(formula, &format!("exactly {expected} argument(s)"), count));
         }
-        let enough = match kind {
+        let min_inputs = match kind {
             GateKind::AtLeast(min) | GateKind::Cardinality { min, .. } => min.max(1),
             _ => 1,
         };
-        if has < enough {
-            return Err(self.arity(formula, &format!("at least {enough} argument(s)"), has));
+        if count < min_inputs {
+            return Err(self.arity(formula, &format!("at least {min_inputs} argument(s)"), count));
         }
         Ok(inputs)
     }

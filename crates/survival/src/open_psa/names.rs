@@ -9,7 +9,7 @@ use super::error::{OpenPsaError, Problem};
 use super::expression::required;
 use super::source::{At, Element, Sources};
 
-/// What a name can stand for in a formula.
+/// The target of a name in a formula.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Named {
     Gate(usize),
@@ -27,7 +27,7 @@ impl Named {
     }
 }
 
-/// Where something is defined.
+/// The scope of a definition.
 #[derive(Clone, Debug, Default)]
 pub struct Container {
     /// `tree.component`; empty in model data.
@@ -67,7 +67,6 @@ pub struct Names {
 }
 
 impl Names {
-    /// Adds a definition.
     pub fn define(
         &mut self,
         sources: &Sources<'_>,

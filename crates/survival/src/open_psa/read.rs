@@ -10,17 +10,17 @@ use super::names::{Container, Named, Names, name_of};
 use super::source::{Element, Source, Sources};
 use crate::fault_tree::{BasicEvent, EventId, FaultTree, Gate, GateId, GateKind, Input, depth_first};
 
-/// How a model is read.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Options {
-    /// What `system-mission-time` stands for, in hours.
+    /// The value of `system-mission-time`, in hours.
     pub mission_time: f64,
-    /// Whether common-cause groups fail together. Otherwise their members fail one by one, with the whole probability.
+    /// Whether common-cause groups fail together. Otherwise their members fail independently, each with the total
+    /// probability.
     pub common_cause: bool,
 }
 
 impl Default for Options {
-    /// As SCRAM without options: a year, and no common causes.
+    /// SCRAM's defaults: one year, and no common causes.
     fn default() -> Self {
         Self { mission_time: 8760.0, common_cause: false }
     }
@@ -46,12 +46,12 @@ pub struct Model {
 }
 
 impl Model {
-    /// How many basic events there are in all fault trees.
+    /// The number of basic events in all fault trees.
     pub fn events(&self) -> usize {
         self.events.len()
     }
 
-    /// How many gates there are in all fault trees, with those of nested formulas.
+    /// The number of gates in all fault trees, including those of nested formulas.
     pub fn gates(&self) -> usize {
         self.gates.len()
     }
@@ -62,7 +62,7 @@ impl Model {
         let mut gates = HashMap::from([(top.id, GateId(0))]);
         let mut tree =
             FaultTree { name: top.gate.clone(), events: Vec::new(), gates: Vec::new(), top: Input::Gate(GateId(0)) };
-        // In the order in which the gates are first named.
+        // In the order in which the gates are first referenced.
         let mut order = vec![top.id];
         let mut at = 0;
         while let Some(id) = order.get(at).copied() {
@@ -100,7 +100,7 @@ impl Model {
 /// The first problem found, with file, line and column.
 pub fn read(files: &[Source<'_>], options: Options) -> Result<Model, OpenPsaError> {
     let sources = Sources { files };
-    let nothing = || OpenPsaError { file: String::new(), line: 0, column: 0, problem: Problem::Nothing };
+    let no_gates = || OpenPsaError { file: String::new(), line: 0, column: 0, problem: Problem::Nothing };
     let documents = (0..files.len()).map(|file| sources.parse(file)).collect::<Result<Vec<_>, _>>()?;
     let mut reader = Reader { sources: &sources, options, ..Reader::empty(&sources) };
     for (file, document) in documents.iter().enumerate() {
@@ -110,15 +110,14 @@ pub fn read(files: &[Source<'_>], options: Options) -> Result<Model, OpenPsaErro
         }
         reader.definitions(root)?;
     }
-    let first = documents.first().map(|document| Element::root(0, document)).ok_or_else(nothing)?;
+    let first = documents.first().map(|document| Element::root(0, document)).ok_or_else(no_gates)?;
     reader.finish(first)
 }
 
-/// A gate's definition.
 struct GateDefinition<'a> {
     element: Element<'a>,
     base: String,
-    /// The fault tree that it is in.
+    /// The index of its fault tree.
     tree: Option<usize>,
 }
 
@@ -141,7 +140,7 @@ struct Reader<'s, 'a> {
     gates: Vec<Gate>,
     gate_definitions: Vec<GateDefinition<'a>>,
     events: Vec<BasicEvent>,
-    /// Of the events that are not members of a group.
+    /// Indexed like `events`. `None` for the members of a common-cause group.
     event_definitions: Vec<Option<EventDefinition<'a>>>,
     parameters: Parameters<'a>,
     groups: Vec<Group<'a>>,
@@ -214,8 +213,8 @@ impl<'s, 'a> Reader<'s, 'a> {
 
     fn note_skipped(&mut self, element: Element<'_>) {
         if self.notes.len() < MAX_NOTES {
-            let place = self.sources.place(element.at());
-            self.notes.push(format!("{place}: `{}` was ignored: only fault trees are analysed", element.tag()));
+            let position = self.sources.place(element.at());
+            self.notes.push(format!("{position}: `{}` was ignored: only fault trees are analysed", element.tag()));
         }
     }
 
@@ -242,7 +241,7 @@ impl<'s, 'a> Reader<'s, 'a> {
                     let named = Named::Gate(self.gates.len());
                     self.names.define(self.sources, container, (name, element), named)?;
                     let id = container.id(name, element);
-                    // With one input, either kind passes it on.
+                    // A placeholder until the formula is read. An OR with one input passes that input through.
                     self.gates.push(Gate { name: id, kind: GateKind::Or, inputs: Vec::new() });
                     self.gate_definitions.push(GateDefinition { element, base: container.path.clone(), tree });
                 }
@@ -279,27 +278,27 @@ impl<'s, 'a> Reader<'s, 'a> {
         container: &Container,
         definition: Option<EventDefinition<'a>>,
     ) -> Result<usize, OpenPsaError> {
-        let place = self.events.len();
-        self.names.define(self.sources, container, (name, element), Named::Event(place))?;
+        let index = self.events.len();
+        self.names.define(self.sources, container, (name, element), Named::Event(index))?;
         self.events.push(BasicEvent { name: container.id(name, element), probability: None });
         self.event_definitions.push(definition);
-        Ok(place)
+        Ok(index)
     }
 
     fn parameter(&mut self, element: Element<'a>, container: &Container) -> Result<(), OpenPsaError> {
         let name = name_of(self.sources, element)?;
         let id = container.id(name, element);
-        let place = self.parameters.defined.len();
-        if let Some(first) = self.parameters.by_name.insert(id.clone(), place) {
+        let index = self.parameters.defined.len();
+        if let Some(first) = self.parameters.by_name.insert(id.clone(), index) {
             let first = self.parameters.defined[first].element;
             return Err(self.duplicate(&id, element, first));
         }
-        self.parameters.by_path.insert(container.full(name), place);
+        self.parameters.by_path.insert(container.full(name), index);
         self.parameters.defined.push(Parameter { name: id, base: container.path.clone(), element });
         Ok(())
     }
 
-    /// A common-cause group; its members are defined by being listed.
+    /// Reads a common-cause group. Listing a member defines it.
     fn group(&mut self, element: Element<'a>, container: &Container) -> Result<(), OpenPsaError> {
         let name = name_of(self.sources, element)?;
         let id = container.id(name, element);
@@ -338,8 +337,8 @@ impl<'s, 'a> Reader<'s, 'a> {
     }
 
     fn check_cycles(&self, definitions: &[GateDefinition<'_>]) -> Result<(), OpenPsaError> {
-        let next = |gate: usize, place: usize| {
-            let inputs = self.gates[gate].inputs.iter().enumerate().skip(place);
+        let next = |gate: usize, start: usize| {
+            let inputs = self.gates[gate].inputs.iter().enumerate().skip(start);
             inputs.into_iter().find_map(|(at, input)| match input {
                 Input::Gate(inner) => Some((at, inner.0)),
                 _ => None,
@@ -361,25 +360,25 @@ impl<'s, 'a> Reader<'s, 'a> {
     }
 
     fn tops(&self, definitions: &[GateDefinition<'_>]) -> Vec<Top> {
-        // Nested gates belong to the tree of the gate that they are nested in; they come after all others, the inner
-        // before the outer, so owners are found from the defined gates down.
+        // A nested gate belongs to the tree of its enclosing gate. Nested gates follow all defined gates, inner before
+        // outer, so visit the defined gates first and then the nested ones in reverse.
         let mut tree_of: Vec<Option<usize>> = vec![None; self.gates.len()];
         for (gate, definition) in definitions.iter().enumerate() {
             tree_of[gate] = definition.tree;
         }
         let owners = (0..definitions.len()).chain((definitions.len()..self.gates.len()).rev());
-        let mut inner = vec![false; self.gates.len()];
+        let mut has_parent = vec![false; self.gates.len()];
         for gate in owners {
             for input in &self.gates[gate].inputs {
                 if let Input::Gate(child) = input {
                     if child.0 >= definitions.len() {
                         tree_of[child.0] = tree_of[gate];
                     }
-                    inner[child.0] |= tree_of[child.0] == tree_of[gate];
+                    has_parent[child.0] |= tree_of[child.0] == tree_of[gate];
                 }
             }
         }
-        let free = (0..definitions.len()).filter(|gate| !inner[*gate]);
+        let roots = (0..definitions.len()).filter(|gate| !has_parent[*gate]);
         let top = |gate: usize| {
             let tree = definitions[gate].tree.map(|tree| self.trees[tree]);
             Top {
@@ -388,7 +387,7 @@ impl<'s, 'a> Reader<'s, 'a> {
                 id: GateId(gate),
             }
         };
-        free.map(top).collect()
+        roots.map(top).collect()
     }
 
     fn evaluator(&self) -> Evaluator<'_, 'a> {
@@ -416,7 +415,7 @@ impl<'s, 'a> Reader<'s, 'a> {
     }
 
     fn common_causes(&mut self) -> Result<(), OpenPsaError> {
-        // What each member is replaced by.
+        // The gate that replaces each member.
         let mut replaced: HashMap<usize, GateId> = HashMap::new();
         for group in std::mem::take(&mut self.groups) {
             let (total, split, factors) = self.group_values(&group)?;
@@ -438,7 +437,7 @@ impl<'s, 'a> Reader<'s, 'a> {
 
     /// The members' total probability, the model and its factors.
     fn group_values(&self, group: &Group<'a>) -> Result<(f64, Split, Vec<f64>), OpenPsaError> {
-        let wrong = |element: Element<'_>, text: String| self.sources.error(element.at(), Problem::CommonCause(text));
+        let error = |element: Element<'_>, text: String| self.sources.error(element.at(), Problem::CommonCause(text));
         let (model, at) = required(self.sources, group.element, "model")?;
         let Some(split) = Split::named(model) else {
             let (attribute, value) = ("model".to_owned(), model.to_owned());
@@ -447,7 +446,7 @@ impl<'s, 'a> Reader<'s, 'a> {
         };
         let members = group.members.len();
         if members < 2 {
-            return Err(wrong(group.element, format!("the group `{}` needs at least two members", group.name)));
+            return Err(error(group.element, format!("the group `{}` needs at least two members", group.name)));
         }
         let evaluator = self.evaluator();
         let mut total = None;
@@ -462,12 +461,12 @@ impl<'s, 'a> Reader<'s, 'a> {
             }
         }
         let Some(total) = total else {
-            return Err(wrong(group.element, format!("the group `{}` has no distribution", group.name)));
+            return Err(error(group.element, format!("the group `{}` has no distribution", group.name)));
         };
         let total = self.probability(group.name, total, group.element)?;
         let mut values = Vec::new();
-        for (place, factor) in factors.iter().enumerate() {
-            let wanted = split.first_level(members) + place;
+        for (index, factor) in factors.iter().enumerate() {
+            let wanted = split.first_level(members) + index;
             if let Some((level, at)) = factor.attribute("level")
                 && level.parse() != Ok(wanted)
             {
@@ -475,17 +474,17 @@ impl<'s, 'a> Reader<'s, 'a> {
                 return Err(self.sources.error(at, Problem::CommonCause(text)));
             }
             if wanted > members {
-                return Err(wrong(*factor, format!("there are only {members} members")));
+                return Err(error(*factor, format!("there are only {members} members")));
             }
             let value = evaluator.content(*factor, &group.base)?;
             values.push(self.probability("factor", value, *factor)?);
         }
         let sum: f64 = values.iter().sum();
         match split {
-            _ if values.is_empty() => Err(wrong(group.element, format!("the group `{}` has no factor", group.name))),
-            Split::AlphaFactor if sum <= 0.0 => Err(wrong(group.element, "the factors are all zero".to_owned())),
+            _ if values.is_empty() => Err(error(group.element, format!("the group `{}` has no factor", group.name))),
+            Split::AlphaFactor if sum <= 0.0 => Err(error(group.element, "the factors are all zero".to_owned())),
             Split::PhiFactor if (sum - 1.0).abs() > 1e-4 => {
-                Err(wrong(group.element, format!("the factors of a phi-factor model must sum to 1, not {sum}")))
+                Err(error(group.element, format!("the factors of a phi-factor model must sum to 1, not {sum}")))
             }
             _ => Ok((total, split, values)),
         }

@@ -38,13 +38,12 @@ pub struct Element<'a> {
     node: Node<'a, 'a>,
 }
 
-/// All files.
+/// The files of one model.
 pub struct Sources<'a> {
     pub files: &'a [Source<'a>],
 }
 
 impl<'a> Sources<'a> {
-    /// Reads one file's XML.
     pub fn parse(&self, file: usize) -> Result<Document<'a>, OpenPsaError> {
         let text = self.files[file].text;
         let bytes: usize = self.files.iter().map(|file| file.text.len()).sum();
@@ -83,9 +82,9 @@ impl<'a> Sources<'a> {
                 quote.is_none() && *byte == b'>'
             });
             let length = body.unwrap_or(text.len() - start);
-            let here = At { file, offset: start };
+            let position = At { file, offset: start };
             if length > MAX_TAG_LENGTH {
-                return Err(self.error(here, Problem::TagTooLong { limit: MAX_TAG_LENGTH }));
+                return Err(self.error(position, Problem::TagTooLong { limit: MAX_TAG_LENGTH }));
             }
             let tag = &text[start..start + length];
             match tag.get(1) {
@@ -94,7 +93,7 @@ impl<'a> Sources<'a> {
                 _ => {}
             }
             if depth > MAX_DEPTH {
-                return Err(self.error(here, Problem::TooDeep { limit: MAX_DEPTH }));
+                return Err(self.error(position, Problem::TooDeep { limit: MAX_DEPTH }));
             }
             at = start + length + 1;
         }
@@ -117,9 +116,9 @@ impl<'a> Sources<'a> {
     }
 }
 
-fn find(text: &[u8], from: usize, what: &[u8]) -> Option<usize> {
+fn find(text: &[u8], from: usize, needle: &[u8]) -> Option<usize> {
     let rest = text.get(from..)?;
-    rest.windows(what.len()).position(|window| window == what).map(|at| from + at)
+    rest.windows(needle.len()).position(|window| window == needle).map(|at| from + at)
 }
 
 impl<'a> Element<'a> {
@@ -149,7 +148,7 @@ impl<'a> Element<'a> {
         self.node.descendants().skip(1).filter(Node::is_element).map(move |node| Self { node, ..self })
     }
 
-    /// The value of an attribute, and where it is.
+    /// The value of an attribute, and its position.
     pub fn attribute(self, name: &str) -> Option<(&'a str, At)> {
         let found: Attribute<'a, 'a> = self.node.attribute_node(name)?;
         Some((found.value().trim(), At { file: self.file, offset: found.range().start }))

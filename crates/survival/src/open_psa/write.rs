@@ -9,8 +9,8 @@ use std::fmt::Write as _;
 
 use crate::fault_tree::{FaultTree, GateKind, Input};
 
-/// One model with these fault trees. Each must be one that [`FaultTree::check`] accepts; basic events of the same name
-/// are the same event, which the first tree defines.
+/// Writes one model with these fault trees, which must pass [`FaultTree::check`]. Basic events of the same name are one
+/// event, which the first tree defines.
 pub fn write(trees: &[&FaultTree]) -> String {
     let mut text = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<opsa-mef>\n");
     let (mut taken, mut known) = (HashSet::new(), HashMap::new());
@@ -21,7 +21,7 @@ pub fn write(trees: &[&FaultTree]) -> String {
     text
 }
 
-/// `known` maps the events of the trees before to their names in the file.
+/// `known` maps the events of earlier trees to their names in the file.
 fn write_tree(
     text: String,
     tree: &FaultTree,
@@ -198,7 +198,7 @@ fn label(text: &mut String, indent: &str, original: &str) {
 }
 
 /// Converts to a valid name: letters, digits and underscores, with single hyphens inside.
-fn mangle(name: &str, otherwise: &str) -> String {
+fn mangle(name: &str, fallback: &str) -> String {
     let mut result = String::with_capacity(name.len());
     for c in name.chars() {
         match c {
@@ -211,7 +211,7 @@ fn mangle(name: &str, otherwise: &str) -> String {
         result.pop();
     }
     if result.is_empty() {
-        return otherwise.to_owned();
+        return fallback.to_owned();
     }
     if result.starts_with(|c: char| c.is_ascii_digit()) {
         result.insert(0, '_');
@@ -220,8 +220,8 @@ fn mangle(name: &str, otherwise: &str) -> String {
 }
 
 /// A mangled name that is not taken yet.
-fn unique(name: &str, otherwise: &str, taken: &mut HashSet<String>) -> String {
-    let plain = mangle(name, otherwise);
+fn unique(name: &str, fallback: &str, taken: &mut HashSet<String>) -> String {
+    let plain = mangle(name, fallback);
     let mut candidate = plain.clone();
     let mut number = 1;
     while !taken.insert(candidate.clone()) {

@@ -1,5 +1,5 @@
 //! Polls every agent, whether or not a client is watching, so that a host that takes over the virtual IP already knows
-//! what has failed. Each agent has its own task, so a dead host delays no other.
+//! the failures. Each agent has its own task, so a dead host delays no other.
 
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};
@@ -27,12 +27,10 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Includes the first reply.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
-/// The longest that one poll takes.
 const MAX_POLL_TIME: Duration = REPLY_TIMEOUT.saturating_add(CONNECT_TIMEOUT).saturating_add(HANDSHAKE_TIMEOUT);
 
 pub type Stream = TlsStream<TcpStream>;
 
-/// The result of the latest poll of a host.
 #[derive(Clone)]
 pub enum Contact {
     Answered(Arc<Overview>, Instant),
@@ -70,7 +68,7 @@ impl Agents {
         agents
     }
 
-    /// Waits for the first poll of every host. An outdated answer counts as none, as after this process was suspended.
+    /// Waits for the first poll of every host. A stale answer, such as after a suspension, counts as unresponsive.
     pub async fn contacts(&self) -> Contacts {
         let is_fresh = |contact: &Contact| match contact {
             Contact::Answered(_, received) => received.elapsed() <= self.interval + MAX_POLL_TIME,
@@ -84,7 +82,7 @@ impl Agents {
         contacts
     }
 
-    /// A connection for other requests than polls.
+    /// Opens a separate connection, for requests other than polls.
     pub async fn connect(&self, address: IpAddr) -> io::Result<Stream> {
         timeout(HANDSHAKE_TIMEOUT, self.handshake(connect(address).await?, address)).await?
     }

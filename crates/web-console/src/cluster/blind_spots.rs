@@ -1,4 +1,4 @@
-//! What a console on a control host cannot know. No I/O.
+//! Warns about the limits of a console on a control host: isolation, an outdated configuration and skipped checks.
 
 use history::protocol::hosts_digest;
 use model::{Cluster, HostName, Role};
@@ -8,9 +8,8 @@ use wire::{Note, Probe, ProbeKind};
 
 use super::agents::Contacts;
 
-/// `here` is the host that serves the console.
-pub fn disclose(health: &mut Health, cluster: &Cluster, here: &HostName, contacts: &Contacts) {
-    let caveat = |code: &'static str| Note::new(code).with("host", here).with("lines", "quorate status");
+pub fn disclose(health: &mut Health, cluster: &Cluster, local_host: &HostName, contacts: &Contacts) {
+    let caveat = |code: &'static str| Note::new(code).with("host", local_host).with("lines", "quorate status");
     if !reaches_majority(health) {
         health.remarks.push(caveat(ISOLATED));
     }
@@ -18,8 +17,8 @@ pub fn disclose(health: &mut Health, cluster: &Cluster, here: &HostName, contact
         health.state = health.state.max(State::Degraded);
         health.remarks.push(caveat(OUTDATED));
     }
-    let is_of_backends = |probe: &Probe| matches!(probe.kind, ProbeKind::HaproxyBackends { .. });
-    if cluster.hosts.iter().any(|host| probes(cluster, host).iter().any(is_of_backends)) {
+    let is_backend_probe = |probe: &Probe| matches!(probe.kind, ProbeKind::HaproxyBackends { .. });
+    if cluster.hosts.iter().any(|host| probes(cluster, host).iter().any(is_backend_probe)) {
         health.remarks.push(Note::new("console-backends-unchecked"));
     }
     let has_status_probes = components::all().iter().any(|it| !it.monitoring().status_probes(cluster).is_empty());
@@ -28,7 +27,7 @@ pub fn disclose(health: &mut Health, cluster: &Cluster, here: &HostName, contact
     }
 }
 
-/// Both of all hosts and of the control hosts.
+/// Whether a majority of all hosts and a majority of the control hosts are reachable.
 fn reaches_majority(health: &Health) -> bool {
     let all: Vec<_> = health.hosts.iter().collect();
     let control: Vec<_> = health.hosts.iter().filter(|host| host.roles.contains(&Role::Control)).collect();

@@ -13,20 +13,20 @@ use super::agents::{Contact, Contacts};
 use super::blind_spots;
 use crate::source::Observation;
 
-/// `None` if no agent has anything to report. `here` is the host that serves the console.
-pub fn observation(cluster: Arc<Cluster>, here: &HostName, contacts: &Contacts) -> Option<Observation> {
+/// `None` if no agent has reported a snapshot.
+pub fn observation(cluster: Arc<Cluster>, local_host: &HostName, contacts: &Contacts) -> Option<Observation> {
     let (mut snapshots, mut absent, mut unresponsive) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
     let mut agentless = BTreeSet::new();
     for host in cluster.hosts.iter().map(|host| &host.name) {
         let contact = contacts.get(host);
         if let Some(snapshot) = contact.and_then(|contact| contact.overview()?.snapshot.clone()) {
             snapshots.insert(host.clone(), Arc::new(snapshot));
-        } else if matches!(contact, Some(Contact::Unreachable)) && host != here {
+        } else if matches!(contact, Some(Contact::Unreachable)) && host != local_host {
             absent.insert(host.clone(), Note::new("console-host-unreachable"));
         } else {
             absent.insert(host.clone(), Note::new("console-agent-unresponsive"));
             unresponsive.push(host);
-            if host == here || matches!(contact, Some(Contact::Refused | Contact::Answered(..))) {
+            if host == local_host || matches!(contact, Some(Contact::Refused | Contact::Answered(..))) {
                 agentless.insert(host.clone());
             }
         }
@@ -34,14 +34,14 @@ pub fn observation(cluster: Arc<Cluster>, here: &HostName, contacts: &Contacts) 
     if snapshots.is_empty() {
         return None;
     }
-    let overviews = || contacts.get(here).into_iter().chain(contacts.values()).filter_map(Contact::overview);
+    let overviews = || contacts.get(local_host).into_iter().chain(contacts.values()).filter_map(Contact::overview);
     let as_client = overviews().map(|overview| overview.as_client.as_slice()).find(|reports| !reports.is_empty());
     let evidence = Evidence { snapshots: &snapshots, agentless: &agentless, as_client: as_client.unwrap_or_default() };
     let mut health = history::record::health(&cluster, evidence, &absent);
     mark_unresponsive(&mut health, &unresponsive);
     let maintenance = Maintenance::latest(overviews().map(|overview| overview.maintenance.clone()));
     health.remarks.extend(ops::status::maintenance_remarks(&maintenance.hosts));
-    blind_spots::disclose(&mut health, &cluster, here, contacts);
+    blind_spots::disclose(&mut health, &cluster, local_host, contacts);
     let reports =
         snapshots.into_iter().map(|(host, snapshot)| (host, Arc::unwrap_or_clone(snapshot).reports)).collect();
     Some(Observation { at_ms: cluster_time(contacts)?, cluster, health, reports })
@@ -120,10 +120,10 @@ mod tests {
     }
 
     #[test]
-    fn a_silent_agent_is_neither_healthy_nor_a_dead_host() {
+    fn an_unresponsive_agent_makes_its_host_degraded_not_lost() {
         let cluster = Arc::new(model::parse(model::preset(model::Preset::ThreeNode)).unwrap());
         let all: Contacts = cluster.hosts.iter().map(|host| (host.name.clone(), answer(&cluster, host))).collect();
-        for (here, third, expected) in [
+        for (local_host, third, expected) in [
             ("node1", all[&HostName::from("node3")].clone(), (State::Healthy, State::Healthy, true)),
             ("node1", Contact::Unresponsive, (State::Degraded, State::Degraded, true)),
             ("node1", Contact::Unreachable, (State::Degraded, State::Lost, false)),
@@ -131,11 +131,11 @@ mod tests {
         ] {
             let mut contacts = all.clone();
             contacts.insert("node3".into(), third);
-            let health = observation(Arc::clone(&cluster), &here.into(), &contacts).unwrap().health;
+            let health = observation(Arc::clone(&cluster), &local_host.into(), &contacts).unwrap().health;
             assert_eq!((health.state, health.hosts[2].state, health.hosts[2].reached), expected);
         }
-        let silent = all.into_keys().map(|host| (host, Contact::Unresponsive)).collect();
-        assert!(observation(cluster, &"node1".into(), &silent).is_none());
+        let unresponsive = all.into_keys().map(|host| (host, Contact::Unresponsive)).collect();
+        assert!(observation(cluster, &"node1".into(), &unresponsive).is_none());
     }
 
     /// The state, the advice and the remarks on node1.
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_console_without_a_majority_first_doubts_itself() {
+    fn a_console_without_a_majority_reports_its_own_isolation_first() {
         for (dead, first) in [(vec!["node3"], "advice-bring-back"), (vec!["node2", "node3"], report::advice::ISOLATED)]
         {
             let cut = |contacts: &mut Contacts| {
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn checks_that_only_status_runs_are_named() {
+    fn remarks_list_the_checks_that_the_console_skips() {
         let (_, _, remarks) = seen(include_str!("../../../../examples/services.yaml"), |_| ());
         assert!(remarks.contains(&"console-backends-unchecked".to_owned()), "{remarks:?}");
         assert!(!remarks.contains(&"console-platform-unchecked".to_owned()), "{remarks:?}");

@@ -26,12 +26,12 @@ impl Cache {
         stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
         days: RangeInclusive<i64>,
     ) -> io::Result<bool> {
-        let mut before = std::mem::take(&mut self.hours);
+        let mut previous = std::mem::take(&mut self.hours);
         let (stored, mut bytes): (Digests, usize) = (call(stream, &Request::Days).await?, 0);
         for day in stored.into_keys().rev().filter(|day| days.contains(day)) {
             let hours: Digests = call(stream, &Request::Hours { day }).await?;
             for (hour, digest) in hours.into_iter().rev().filter(|(hour, _)| hour.div_euclid(HOURS_PER_DAY) == day) {
-                let text = match before.remove(&hour).filter(|(known, _)| *known == digest) {
+                let text = match previous.remove(&hour).filter(|(known, _)| *known == digest) {
                     Some((_, text)) => text,
                     None => fetch(stream, hour, digest.count).await?,
                 };
@@ -53,7 +53,7 @@ impl Cache {
     }
 }
 
-/// Of an hour that exceeds the limit, returns slightly more than the limit, so that the caller notices.
+/// Fetches an hour's lines. Beyond `MAX_BYTES`, returns slightly more than that, so that the caller detects truncation.
 async fn fetch(stream: &mut (impl AsyncRead + AsyncWrite + Unpin), hour: i64, count: u64) -> io::Result<String> {
     let (mut text, mut known) = (String::new(), HashSet::new());
     while (known.len() as u64) < count {
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_large_history_is_cut_to_its_newest_records() {
+    async fn a_large_history_is_truncated_to_its_newest_records() {
         for step_ms in [1, HOUR_MS / 100] {
             let times: Vec<_> = (0..1500).map(|n| n * step_ms).collect();
             let (loaded, incomplete, _) = load(&mut Cache::default(), &times).await;

@@ -68,7 +68,7 @@ impl AgentSource {
         let copies = self.cluster.hosts.iter().filter_map(|host| Some((host, contacts.get(&host.name)?.overview()?)));
         let largest = copies.max_by_key(|(host, overview)| (overview.log.count, host.name == self.host));
         let (host, _) = largest.ok_or_else(|| self.no_agent())?;
-        // The day before shows what was already down, and the day after how an incident ended.
+        // Include the day before for outages already in progress, and the day after for the end of an incident.
         let days =
             filter.since_ms.map_or(0, |ms| day_of(ms) - 1)..=filter.until_ms.map_or(i64::MAX, |ms| day_of(ms) + 1);
         let positions: BTreeMap<_, _> = contacts

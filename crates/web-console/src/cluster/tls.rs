@@ -12,7 +12,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use super::unusable;
 
-/// Returns the configuration for browsers, and a source of that for agents.
+/// Returns the TLS acceptor for browsers and the connector for agents.
 pub fn load(has_site_certificate: bool) -> Result<(TlsAcceptor, Connector), Failure> {
     let (certificate, key) =
         if has_site_certificate { (SITE_CERTIFICATE, SITE_CERTIFICATE) } else { (CERTIFICATE, KEY) };

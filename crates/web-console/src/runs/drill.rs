@@ -16,7 +16,7 @@ pub struct DrillProgress {
     predictions: Arc<[Prediction]>,
     not_tested: Arc<[NotTested]>,
     ended: Vec<Arc<TrialReport>>,
-    /// Of the first trial that has not ended.
+    /// The latest event of the current trial.
     moment: Option<ProgressEvent>,
     is_over: bool,
 }
@@ -32,8 +32,8 @@ impl DrillProgress {
         }
     }
 
-    pub fn record(&mut self, moment: &ProgressEvent) {
-        self.moment = match moment {
+    pub fn record(&mut self, event: &ProgressEvent) {
+        self.moment = match event {
             ProgressEvent::Ended { trial } => {
                 self.ended.push(Arc::new(TrialReport { timeline: Default::default(), ..(**trial).clone() }));
                 None
@@ -47,30 +47,30 @@ impl DrillProgress {
     }
 
     pub fn block(&self, texts: &Texts) -> Block {
-        let open = self.predictions.iter().skip(self.ended.len()).enumerate().map(|(index, prediction)| {
+        let remaining = self.predictions.iter().skip(self.ended.len()).enumerate().map(|(index, prediction)| {
             let (state, detail) = match self.moment.as_ref().filter(|_| index == 0) {
                 _ if self.is_over => (StepState::Skipped, None),
                 None => (StepState::Pending, Some(summary::predicted_outages(prediction, texts))),
                 Some(ProgressEvent::Begins { .. }) => (StepState::Running, None),
-                Some(moment) => (StepState::Running, Some(summary::progress_line(moment, texts).text)),
+                Some(event) => (StepState::Running, Some(summary::progress_line(event, texts).text)),
             };
             TrialView { state, detail, ..predicted(prediction, texts) }
         });
         Block::Drill {
-            trials: self.ended.iter().map(|trial| ended(trial, texts)).chain(open).collect(),
+            trials: self.ended.iter().map(|trial| ended(trial, texts)).chain(remaining).collect(),
             not_tested: self.not_tested.iter().map(|it| Message::of(&it.why, texts).on(&it.what)).collect(),
         }
     }
 }
 
 fn predicted(prediction: &Prediction, texts: &Texts) -> TrialView {
-    let capabilities = prediction.capabilities.iter().map(|promise| {
-        let serves = match promise.expected {
+    let capabilities = prediction.capabilities.iter().map(|forecast| {
+        let serves = match forecast.expected {
             Expected::Serves => Some(true),
             Expected::Lost => Some(false),
             Expected::LostIfHeld(_) | Expected::Open => None,
         };
-        let capability = Named::capability(promise.capability.id(), texts);
+        let capability = Named::capability(forecast.capability.id(), texts);
         TrialCapability {
             capability,
             predicted: describe_prediction(Some(serves), texts),
@@ -92,10 +92,10 @@ fn predicted(prediction: &Prediction, texts: &Texts) -> TrialView {
 
 fn ended(trial: &TrialReport, texts: &Texts) -> TrialView {
     let capabilities = trial.prediction.capabilities.iter().map(|it| {
-        let (promise, seen) = predicted_and_observed(trial, it.capability);
+        let (expected, seen) = predicted_and_observed(trial, it.capability);
         TrialCapability {
             capability: Named::capability(it.capability.id(), texts),
-            predicted: describe_prediction(promise, texts),
+            predicted: describe_prediction(expected, texts),
             observed: trial
                 .observation
                 .is_some()

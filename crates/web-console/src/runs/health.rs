@@ -17,7 +17,7 @@ fn describe(state: State, texts: &Texts) -> Line {
     }
 }
 
-/// The capabilities, and the problems of the components that are not `explained` yet.
+/// Renders the capabilities, and the problems of components that are not in `explained`.
 pub fn wording(health: &Health, explained: &BTreeSet<&str>) -> impl Fn(&Texts) -> Vec<Block> + use<> {
     let mut health = health.clone();
     // An unreachable host is reported once, not for each of its components.

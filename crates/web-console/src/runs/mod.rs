@@ -35,11 +35,11 @@ use crate::workspace::Workspace;
 const MAX_RUNS: usize = 50;
 /// Older runs are dropped sooner if their plans are large.
 const MAX_BYTES: usize = 64 << 20;
-/// A question may hold the run lock, which a closed tab must not keep.
+/// A run may hold the run lock while it waits for an answer, and a closed tab must not block the lock forever.
 const ANSWER_LIMIT: Duration = Duration::from_secs(600);
 /// How long a shutdown waits for the event streams to produce a run's final state.
 const STREAM_LIMIT: Duration = Duration::from_secs(2);
-/// For the connections to write that state.
+/// Additional time for the connections to send that state.
 const WRITE_DELAY: Duration = Duration::from_millis(300);
 
 pub struct Runs {
@@ -53,12 +53,12 @@ pub struct Runs {
 pub struct Stopping(Arc<Run>);
 
 impl Stopping {
-    /// The equivalent command.
+    /// The equivalent CLI command.
     pub fn command(&self) -> &str {
         &self.0.command
     }
 
-    /// Outermost first.
+    /// The phases in progress, outermost first.
     pub fn phases(&self) -> Vec<Phase> {
         self.0.phases()
     }
@@ -124,7 +124,7 @@ impl Runs {
         self.list().runs.iter().find(|run| run.id == id).cloned().ok_or_else(ApiError::not_found)
     }
 
-    /// The workflow gets `file` as it is now. Later edits do not reach it.
+    /// Starts a run on this copy of `file`. Later edits do not affect it.
     fn start(
         &self,
         (operation, command): (Operation, String),

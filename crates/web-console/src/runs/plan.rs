@@ -36,7 +36,7 @@ struct Shown {
 
 #[derive(Clone)]
 enum Progress {
-    /// With what it waits for.
+    /// The notes describe the current wait or transfer.
     Running(Vec<Note>),
     Ended(StepOutcome),
     /// The run ended without the step's result.
@@ -75,7 +75,7 @@ impl PlanProgress {
         self.shown.size
     }
 
-    /// Whether it has not started, and has the same changes in the same steps.
+    /// Whether no step has started, and `plan` has the same changes in the same steps.
     pub fn is_preview_of(&self, plan: &Plan) -> bool {
         fn changes(plan: &Plan) -> BTreeMap<&str, Vec<&str>> {
             plan.steps

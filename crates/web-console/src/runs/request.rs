@@ -28,32 +28,32 @@ pub enum Request {
 
 /// The request, and the equivalent command for the cluster file at `path`.
 pub fn parse(operation: &Operation, path: &Path) -> Result<(Request, String), Failure> {
-    let mut words = Words::default();
+    let mut args = Words::default();
     let request = match operation {
-        Operation::Connect => words.then("status", Request::Connect),
-        Operation::Apply => words.then("apply", Request::Apply),
-        Operation::Handover => words.then("handover", Request::Handover),
-        Operation::Backup => words.then("db backup", Request::Backup),
+        Operation::Connect => args.then("status", Request::Connect),
+        Operation::Apply => args.then("apply", Request::Apply),
+        Operation::Handover => args.then("handover", Request::Handover),
+        Operation::Backup => args.then("db backup", Request::Backup),
         Operation::EnterMaintenance { hosts } => {
-            Request::EnterMaintenance(words.verb("maintenance enter").hosts(hosts)?)
+            Request::EnterMaintenance(args.verb("maintenance enter").hosts(hosts)?)
         }
-        Operation::ExitMaintenance { hosts } => Request::ExitMaintenance(words.verb("maintenance exit").hosts(hosts)?),
+        Operation::ExitMaintenance { hosts } => Request::ExitMaintenance(args.verb("maintenance exit").hosts(hosts)?),
         Operation::Switchover { to } => {
-            words.verb("db switchover").options("--to", to)?;
+            args.verb("db switchover").options("--to", to)?;
             Request::Switchover(to.as_deref().map(host_name).transpose()?)
         }
         Operation::AddHost { name, address, roles } => {
-            let host = words.verb("node add").new_host(name, address)?;
+            let host = args.verb("node add").new_host(name, address)?;
             let parsed = ops::node::parse_roles(roles)?;
             if parsed.is_empty() {
                 return Err(Failure::input(Note::new("console-run-no-roles")));
             }
-            words.options("--roles", [&roles.join(",")])?;
+            args.options("--roles", [&roles.join(",")])?;
             Request::AddHost(host, parsed)
         }
         Operation::ReplaceHost { old, name, address, lost } => {
-            words.verb("node replace").flag("--lost", *lost).positional(old)?;
-            Request::ReplaceHost { old: host_name(old)?, new: words.new_host(name, address)?, lost: *lost }
+            args.verb("node replace").flag("--lost", *lost).positional(old)?;
+            Request::ReplaceHost { old: host_name(old)?, new: args.new_host(name, address)?, lost: *lost }
         }
         Operation::Restore { backup, until, schemas, new_name, replace } => {
             let (schemas, new_name) = (schemas.clone(), new_name.clone());
@@ -62,22 +62,22 @@ pub fn parse(operation: &Operation, path: &Path) -> Result<(Request, String), Fa
                 return Err(Failure::input(Note::new("console-run-needs-schema")));
             }
             load.check().map_err(Failure::input)?;
-            words.verb("db restore").positional(backup)?.options("--until", until)?;
-            words.options("--schema", &load.schemas)?.options("--as", &load.new_name)?.flag("--replace", *replace);
+            args.verb("db restore").positional(backup)?.options("--until", until)?;
+            args.options("--schema", &load.schemas)?.options("--as", &load.new_name)?.flag("--replace", *replace);
             let until = ops::backup::parse_recovery_target(until.as_deref())?;
             Request::Restore(RestoreOptions { backup: backup.clone(), until, load, key_file: None })
         }
         Operation::Drill { faults, expect_loss } => {
-            words.verb("drill").options("--fault", faults)?.flag("--expect-loss", *expect_loss);
+            args.verb("drill").options("--fault", faults)?.flag("--expect-loss", *expect_loss);
             Request::Drill { faults: faults.clone(), expect_loss: *expect_loss }
         }
     };
-    let words: Vec<_> = words.0.into_iter().chain(shell::file_argument(path)).map(|word| shell::quote(&word)).collect();
-    Ok((request, format!("quorate {}", words.join(" "))))
+    let args: Vec<_> = args.0.into_iter().chain(shell::file_argument(path)).map(|word| shell::quote(&word)).collect();
+    Ok((request, format!("quorate {}", args.join(" "))))
 }
 
 impl Request {
-    /// Refuses what the file alone rules out. The workflow checks the rest against the hosts.
+    /// Validates the request against the cluster file. The workflow runs the checks that need hosts.
     pub fn check(&self, file: &ClusterFile) -> Result<(), Failure> {
         let cluster = &file.cluster;
         match self {
@@ -132,8 +132,8 @@ fn host_name(name: &str) -> Result<HostName, Failure> {
 struct Words(Vec<String>);
 
 impl Words {
-    fn verb(&mut self, words: &str) -> &mut Self {
-        self.0.extend(words.split(' ').map(str::to_owned));
+    fn verb(&mut self, command: &str) -> &mut Self {
+        self.0.extend(command.split(' ').map(str::to_owned));
         self
     }
 

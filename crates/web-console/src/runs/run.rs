@@ -24,7 +24,7 @@ pub struct Run {
     pub operation: Operation,
     pub command: String,
     pub cancellation: CancellationToken,
-    /// Why a question got no confirmation.
+    /// Set if a question was declined or timed out.
     pub refusal: OnceLock<Note>,
     /// For the names of its services.
     cluster: Cluster,
@@ -32,7 +32,7 @@ pub struct Run {
     answer_limit: Duration,
     status: watch::Sender<Status>,
     transcript: watch::Sender<Transcript>,
-    /// By the question's identifier.
+    /// The open question's ID, and the channel for its reply.
     reply: Mutex<Option<(u64, oneshot::Sender<Reply>)>>,
 }
 
@@ -106,7 +106,7 @@ impl Prompt {
                 (QuestionKind::Secret, texts.get(id, &[("path", key.display().to_string())]), vec![])
             }
         };
-        // The catalogue's questions end with the keys for a terminal.
+        // Strip the catalogue's suffix for terminals.
         QuestionView { id, kind, text: text.trim_end_matches("[y/N]").trim_end().to_owned(), host_keys }
     }
 }
@@ -136,7 +136,7 @@ impl Run {
         (self.status.subscribe(), self.transcript.subscribe())
     }
 
-    /// An estimate of its memory and of its view, in bytes.
+    /// The estimated size of the run in memory and of its view, in bytes.
     pub fn size(&self) -> usize {
         self.transcript.borrow().size()
     }
@@ -201,14 +201,14 @@ impl Run {
 
     pub fn answer(&self, Answer { question, confirmed, secret }: Answer) -> Result<(), ApiError> {
         let not_asked = || ApiError::new(StatusCode::CONFLICT, Note::new("console-run-not-asked"));
-        let asked = self.status.borrow().question.clone();
-        let (_, prompt) = asked.filter(|(id, _)| *id == question).ok_or_else(not_asked)?;
+        let open_question = self.status.borrow().question.clone();
+        let (_, prompt) = open_question.filter(|(id, _)| *id == question).ok_or_else(not_asked)?;
         if confirmed && prompt.is_secret() && secret.is_none() {
             return Err(ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, Note::new("console-run-needs-secret")));
         }
         let pending = self.reply.lock().unwrap_or_else(PoisonError::into_inner).take_if(|(id, _)| *id == question);
         let (_, sender) = pending.ok_or_else(not_asked)?;
-        // Before the workflow continues, so that no later response shows this question and no next one is erased.
+        // Clear the question before the workflow continues: no later response may show it, and the next must be kept.
         self.status.send_modify(|status| drop(status.question.take_if(|(id, _)| *id == question)));
         sender.send(confirmed.then(|| Secret::new(secret.unwrap_or_default()))).map_err(|_| not_asked())
     }
@@ -231,7 +231,7 @@ impl Run {
 
     /// Translates a copy of the state, so that the workflow does not wait for it.
     pub fn view(&self, texts: &Texts) -> RunView {
-        // The status is read first: a question or an end is then never shown without what preceded it.
+        // The status is read first: a question or an end is then never shown without the preceding entries.
         let status = self.status.borrow().clone();
         let transcript = self.transcript.borrow().clone();
         texts.name_services_of(&self.cluster);

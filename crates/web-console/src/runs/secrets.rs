@@ -10,7 +10,7 @@ use crate::workspace::{Purpose, Workspace};
 /// The answers of earlier runs. A wrong passphrase is asked for again at once, but a wrong password only fails the run.
 pub struct Remembered {
     workspace: Arc<Workspace>,
-    /// The passwords that no failure has put in doubt.
+    /// The passwords that were accepted, and after which no run has failed.
     trusted: Mutex<BTreeSet<Purpose>>,
 }
 
@@ -37,7 +37,7 @@ impl Remembered {
         }
     }
 
-    /// The next run asks for its passwords again.
+    /// Makes the next run prompt for its passwords again.
     pub fn distrust(&self) {
         self.trusted().clear();
     }

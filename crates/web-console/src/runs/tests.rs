@@ -1,4 +1,4 @@
-//! What no request can provoke without hosts, such as a panic, an unanswered question or a flood of events.
+//! Cases that no request can cause without hosts, such as a panic, an unanswered question or a flood of events.
 
 use std::path::Path;
 
@@ -18,7 +18,7 @@ fn runs(answer_limit: Duration) -> Arc<Runs> {
     Runs::with_answer_limit(Arc::new(Workspace::new(path, Settings::from_environment())), answer_limit)
 }
 
-/// Every event of the run's stream.
+/// Starts the workflow, and returns every event of its stream.
 async fn follow(
     runs: &Runs,
     workflow: impl AsyncFnOnce(&Context) -> Result<Outcome, Failure> + Send + 'static,
@@ -87,7 +87,7 @@ async fn old_runs_are_dropped_and_none_starts_after_the_shutdown() {
 }
 
 #[test]
-fn the_command_names_any_other_file_last() {
+fn the_equivalent_command_ends_with_a_non_default_cluster_file() {
     for (path, expected) in [
         ("cluster.yaml", "quorate db backup"),
         ("sites/my shop.yaml", "quorate db backup 'sites/my shop.yaml'"),
@@ -121,14 +121,14 @@ async fn an_answer_is_reused_only_for_the_same_secret() {
 }
 
 #[tokio::test]
-async fn distributing_a_root_ca_has_no_time_limit() {
+async fn the_root_ca_distribution_prompt_does_not_time_out() {
     let run = idle_run(&runs(ANSWER_LIMIT));
-    let asked = run.ask(Prompt::of(&Question::RootDistributed, &run.operation));
-    assert!(tokio::time::timeout(Duration::from_millis(50), asked).await.is_err());
+    let reply = run.ask(Prompt::of(&Question::RootDistributed, &run.operation));
+    assert!(tokio::time::timeout(Duration::from_millis(50), reply).await.is_err());
 }
 
 #[test]
-fn replacing_a_lost_host_is_dangerous() {
+fn replacing_a_lost_host_needs_a_dangerous_confirmation() {
     for lost in [false, true] {
         let [old, name, address] = Default::default();
         let prompt = Prompt::of(&Question::Proceed, &Operation::ReplaceHost { old, name, address, lost });
@@ -137,7 +137,7 @@ fn replacing_a_lost_host_is_dangerous() {
 }
 
 #[test]
-fn the_remarks_of_a_plan_name_its_blocked_steps() {
+fn plan_remarks_list_the_blocked_steps() {
     let step = planner::Step {
         id: "etcd/a/run".to_owned(),
         number: 1,
@@ -160,7 +160,7 @@ fn the_remarks_of_a_plan_name_its_blocked_steps() {
 }
 
 #[tokio::test]
-async fn a_request_keeps_the_revision_of_suggested_commands() {
+async fn suggested_commands_keep_the_cluster_file_in_every_language() {
     use axum::extract::FromRequestParts;
 
     let revised = Texts::choose(Some("en")).revised(|text| text.replace("status`", "status shop.yaml`"));

@@ -1,4 +1,4 @@
-//! What a run has reported so far. It is kept untranslated, and is cheap to clone.
+//! The output of a run so far. It is kept untranslated, and is cheap to clone.
 
 use std::sync::Arc;
 
@@ -17,10 +17,10 @@ use crate::api::{self, Block, Message, Named, ToleranceChange};
 
 /// The size of a typical entry without diffs.
 const ENTRY_BYTES: usize = 1024;
-/// Notes that ask the operator to back up a key. They arrive as progress, among which they would be overlooked.
+/// Notes that ask the operator to back up a key. They arrive as progress, but are shown as warnings.
 const KEY_NOTES: [&str; 3] = ["key-made-root", "key-made-backup", "secret-backup-key-rotated"];
 
-/// Translates data that it has captured.
+/// Renders captured data in the given language.
 type Wording = Arc<dyn Fn(&Texts) -> Vec<Block> + Send + Sync>;
 
 #[derive(Clone)]
@@ -45,8 +45,8 @@ pub struct Transcript {
 }
 
 impl Transcript {
-    pub fn add(&mut self, wording: impl Fn(&Texts) -> Vec<Block> + Send + Sync + 'static) {
-        self.entries.push(Entry::Fixed(Arc::new(wording)));
+    pub fn add(&mut self, render: impl Fn(&Texts) -> Vec<Block> + Send + Sync + 'static) {
+        self.entries.push(Entry::Fixed(Arc::new(render)));
     }
 
     pub fn add_lines(&mut self, lines: impl Fn(&Texts) -> Vec<Line> + Send + Sync + 'static) {
@@ -160,13 +160,13 @@ impl Transcript {
                 let names = backups.iter().map(|backup| backup.name.as_str()).collect::<Vec<_>>().join(", ");
                 self.add_text(Tone::Good, "console-run-files", vec![("names", names)]);
             }
-            Event::Drill(moment) => self.current_drill().into_iter().for_each(|drill| drill.record(moment)),
+            Event::Drill(progress) => self.current_drill().into_iter().for_each(|drill| drill.record(progress)),
             // No operation of the console restores a snapshot or pushes a bundle.
             Event::SnapshotSelected(_) | Event::PushProgress(_) | Event::Pushed(_) => {}
         }
     }
 
-    /// Progress appears in the plan that was shown. A later phase of a workflow has a plan that was not.
+    /// Selects the previewed plan for progress updates. A later phase's plan has no preview, so it is added.
     fn begin(&mut self, plan: &Plan) {
         self.result = None;
         let is_shown = |entry: &Entry| matches!(entry, Entry::Plan(shown) if shown.is_preview_of(plan));
@@ -240,15 +240,15 @@ impl Transcript {
 
     pub fn blocks(&self, texts: &Texts) -> Vec<Block> {
         let entries = self.entries.iter().flat_map(|entry| match entry {
-            Entry::Fixed(wording) => wording(texts),
+            Entry::Fixed(render) => render(texts),
             Entry::Plan(plan) => plan.blocks(texts),
             Entry::Drill(drill) => vec![drill.block(texts)],
         });
-        entries.chain(self.activity.iter().flat_map(|wording| wording(texts))).collect()
+        entries.chain(self.activity.iter().flat_map(|render| render(texts))).collect()
     }
 
     pub fn phases(&self, texts: &Texts) -> Vec<Named> {
-        // A run plans until it executes.
+        // `Phase::Run` is displayed as planning, so hide it during execution.
         let is_executing = matches!(self.phases.last(), Some(Phase::Execute { .. }));
         let shown = self.phases.iter().filter(|phase| !is_executing || **phase != Phase::Run);
         shown.map(|phase| named(phase, texts)).collect()
@@ -257,7 +257,7 @@ impl Transcript {
     /// The messages about the result, followed by the errors.
     pub fn outcome(&self, texts: &Texts) -> Vec<Message> {
         let entries = self.entries.iter().skip(self.result.unwrap_or(self.entries.len()));
-        let blocks = entries.flat_map(|entry| if let Entry::Fixed(wording) = entry { wording(texts) } else { vec![] });
+        let blocks = entries.flat_map(|entry| if let Entry::Fixed(render) = entry { render(texts) } else { vec![] });
         let messages =
             blocks.filter_map(|it| if let Block::Message { message, .. } = it { Some(message) } else { None });
         messages.chain(self.errors(texts)).collect()

@@ -24,7 +24,7 @@ use super::run::Run;
 use super::secrets::Remembered;
 use crate::api::{Block, HandoverFile, Message, Operation, RunState};
 
-/// As much as the CLI's main thread has.
+/// The same size as the CLI's main thread.
 const STACK_BYTES: usize = 8 << 20;
 /// For blocking tasks that a workflow has left behind.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
@@ -121,7 +121,7 @@ fn is_unanswered(failure: &Failure) -> bool {
     failure.note().is_some_and(|note| note.code.ends_with("-declined") || note.code == "secret-prompt-failed")
 }
 
-/// The workflows' own texts for a missing answer give advice for a terminal.
+/// Replaces the errors for a missing answer, whose advice applies only to a terminal.
 fn reworded(failure: Failure, run: &Run) -> Failure {
     let is_implied = is_unanswered(&failure) || failure.note().is_some_and(|note| note.code == "workflow-stopped");
     match run.refusal.get().cloned() {

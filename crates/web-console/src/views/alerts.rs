@@ -20,7 +20,7 @@ use crate::api::{AlertState, AlertView, AlertsView, Severity, Stage};
 const INTERVALS_PER_EVALUATION: u32 = 3;
 /// After a longer gap between two evaluations, it is unknown whether a condition has held.
 const MAX_GAP: Duration = Duration::from_secs(30);
-/// How long the first evaluation waits for the history, whose dates tell pending alerts from firing ones.
+/// How long the first evaluation waits for the history, whose start times distinguish pending from firing alerts.
 const FIRST_DATES_TIMEOUT: Duration = Duration::from_secs(5);
 
 fn severity(rule: &Rule) -> Severity {
@@ -62,7 +62,7 @@ impl Evaluation {
 #[derive(Clone, Copy)]
 struct Onset {
     first_seen_ms: i64,
-    /// Whether the condition was seen not to hold just before.
+    /// Whether the previous evaluation found the condition false, so that `first_seen_ms` is its real start.
     began_then: bool,
 }
 
@@ -71,10 +71,10 @@ struct Evaluator {
     rules: RuleSet,
     /// The series of each rule, in the same order.
     held: Vec<HoldTimers<Labels, Onset>>,
-    /// The words in the rules. Other metrics are not kept.
+    /// The identifiers in the rules' expressions. Metrics with other names are dropped.
     words: BTreeSet<String>,
     metrics: Metrics,
-    /// In the previous evaluation, by name.
+    /// The names of the rules that fired in the previous evaluation.
     firing: BTreeSet<String>,
     previous: Option<Moment>,
 }
@@ -117,7 +117,7 @@ impl Evaluator {
             // A condition of unknown age may have held for days.
             let has_lasted = since_ms
                 .is_none_or(|ms| ms.min(oldest.first_seen_ms).saturating_add_unsigned(1000 * rule.hold_s()) <= now_ms);
-            // A date that arrives late does not take an alert back.
+            // A start time that arrives late must not turn a firing alert into a pending one.
             let is_firing = has_lasted || self.firing.contains(&rule.name());
             let state = if is_firing { AlertState::Firing } else { AlertState::Pending };
             active.insert(rule.name(), Active { state, since_ms, hosts: hosts.into_iter().collect() });
@@ -156,8 +156,8 @@ pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<A
         let observed = states.wait_for(|state| state.stage == Stage::Observed).await.map(|state| state.seen.clone());
         let Ok(Some(mut seen)) = observed else { return };
         if seen.is_dating && !latest_evaluator.as_ref().is_some_and(|it| it.continues(&seen.observation.cluster)) {
-            let is_dated = |state: &State| state.seen.as_ref().is_none_or(|seen| !seen.is_dating);
-            let _ = tokio::time::timeout(FIRST_DATES_TIMEOUT, states.wait_for(is_dated)).await;
+            let has_start_times = |state: &State| state.seen.as_ref().is_none_or(|seen| !seen.is_dating);
+            let _ = tokio::time::timeout(FIRST_DATES_TIMEOUT, states.wait_for(has_start_times)).await;
             let Some(latest) = states.borrow().seen.clone() else { continue };
             seen = latest;
         }

@@ -24,7 +24,7 @@ const REPORTED_MS: i64 = 7 * DAY_MS;
 
 pub(super) async fn read(
     shared: &Shared,
-    turn: Arc<Semaphore>,
+    semaphore: Arc<Semaphore>,
     observation: &Observation,
     texts: &Texts,
 ) -> BackupsView {
@@ -41,7 +41,7 @@ pub(super) async fn read(
     view.configured = true;
     view.warnings = findings(observation, texts);
     let source = Arc::clone(&shared.source);
-    let listing = exclusively(turn, async move { source.backups().await }).await.unwrap_or_else(|failure| {
+    let listing = exclusively(semaphore, async move { source.backups().await }).await.unwrap_or_else(|failure| {
         view.warnings.extend(messages(&failure, texts));
         None
     });
@@ -57,7 +57,7 @@ pub(super) async fn read(
     view
 }
 
-/// What `status` reports about backups, such as that they are late.
+/// The warnings of `status` about backups, such as overdue ones.
 fn findings(Observation { health, .. }: &Observation, texts: &Texts) -> Vec<Message> {
     let components = health.components.iter().filter(|it| COMPONENTS.contains(&it.component.as_str()));
     let notes = report::status::distinct(components.flat_map(|it| &it.notes), health, texts).into_iter();

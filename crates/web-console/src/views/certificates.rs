@@ -1,4 +1,4 @@
-//! Certificate expiry, from the probes that the agents' metrics are made of.
+//! Certificate expiry, from the same probes as the agents' metrics.
 
 use messages::Texts;
 use model::HostName;
@@ -19,7 +19,7 @@ pub(super) fn view(observation: &Observation, texts: &Texts) -> Vec<CertificateV
         } else {
             (expiry_day_ms(report).unwrap_or(observation.at_ms), Tone::Bad)
         };
-        // A gateway has one for each endpoint.
+        // A gateway has one certificate for each endpoint.
         let endpoint = report.name.strip_prefix("certificate-");
         let (text, arguments) = (
             format!("console-certificate-{}", report.component),
@@ -34,7 +34,7 @@ pub(super) fn view(observation: &Observation, texts: &Texts) -> Vec<CertificateV
     };
     let reports = observation.reports.iter().flat_map(|(host, reports)| reports.iter().map(move |it| (host, it)));
     let mut all: Vec<_> = reports.filter_map(|(host, report)| certificate(host, report)).collect();
-    // By the minute, so that the order of certificates that were issued together does not vary.
+    // Sort by minute, so that the order of certificates that were issued together does not vary.
     all.sort_by_key(|certificate| certificate.expires_ms / 60_000);
     all
 }

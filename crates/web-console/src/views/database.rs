@@ -22,14 +22,15 @@ pub(super) fn view(observation: &Observation, states: &[ComponentStatus], texts:
         members.find(|member| member.host == host.0).map_or(Condition::Down, |member| member.state)
     };
     let reading = |host: &HostName, name: &str| {
-        let mut own = reports.get(host)?.iter().filter(|report| report.component == engine);
-        own.find_map(|report| report.readings.get(name)).map(String::as_str)
+        let mut engine_reports = reports.get(host)?.iter().filter(|report| report.component == engine);
+        engine_reports.find_map(|report| report.readings.get(name)).map(String::as_str)
     };
-    let writes = |host: &HostName| health.hosts.iter().any(|it| it.host == *host && it.leads.contains(history::WRITER));
+    let is_writer =
+        |host: &HostName| health.hosts.iter().any(|it| it.host == *host && it.leads.contains(history::WRITER));
     let role = |host: &HostName| match (configured, reading(host, wire::reading::ROLE)) {
         (DatabaseMode::Replication(_), Some(PRIMARY)) => PRIMARY,
         (DatabaseMode::Replication(_), Some("replica")) => "replica",
-        (DatabaseMode::Galera(_), _) if writes(host) => PRIMARY,
+        (DatabaseMode::Galera(_), _) if is_writer(host) => PRIMARY,
         (DatabaseMode::Galera(_), _) => "member",
         (DatabaseMode::Single, _) if state(engine, host) != Condition::Down => PRIMARY,
         _ => "unknown",

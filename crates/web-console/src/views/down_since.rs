@@ -1,4 +1,4 @@
-//! Since when each host, member and capability has been down: by the history, or else by the monitor's own observations.
+//! The start time of each host, member and capability failure, from the history or the monitor's own observations.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -14,19 +14,19 @@ use wire::history::DAY_MS;
 
 use crate::source::Observation;
 
-/// After a longer gap between two observations, a change cannot be dated to the second one.
+/// After a longer gap between two observations, the time of a change is unknown.
 const MAX_GAP_MS: i64 = 30_000;
-/// By this much the history may date a failure before the last observation in which it did not show.
+/// A recorded start time may precede the last healthy observation by this much.
 const TOLERANCE_MS: i64 = 10_000;
 /// The agents take a few seconds to record a failure, and never record some. So the delay between reads doubles.
 const FIRST_DELAY: Duration = Duration::from_secs(3);
 const MAX_DELAY: Duration = Duration::from_secs(300);
-/// Only the history shows that a partition has ended.
+/// The maximum delay during a partition, because only the history shows its end.
 const PARTITION_DELAY: Duration = Duration::from_secs(15);
 const SEARCHED_MS: i64 = 30 * DAY_MS;
 const SEARCHED_ENTRIES: usize = 2000;
 
-/// It lacks the failures whose beginning is unknown.
+/// Omits failures whose start time is unknown.
 pub(super) type DownSince = BTreeMap<Failed, i64>;
 
 #[derive(Default)]
@@ -42,7 +42,6 @@ pub(super) struct Tracker {
 
 struct Down {
     since_ms: Option<i64>,
-    /// When it was last seen working.
     worked_ms: Option<i64>,
     is_recorded: bool,
 }
@@ -99,12 +98,12 @@ impl Tracker {
         }
     }
 
-    /// Whether a read of the history is under way that may date a failure of unknown age.
+    /// Whether a history read is in progress that may supply a missing start time.
     pub fn is_dating(&self) -> bool {
         !self.reading.is_empty() && self.down.values().any(|down| down.since_ms.is_none())
     }
 
-    /// Waits for that read. After `limit`, it continues in the background.
+    /// Waits for the history read. After `limit`, it continues in the background.
     pub async fn wait_for_dates(&mut self, health: &Health, limit: Duration) {
         if let Ok(Some(Ok(recorded))) = tokio::time::timeout(limit, self.reading.join_next()).await {
             self.adopt(&recorded, health);
@@ -142,8 +141,8 @@ impl Tracker {
 }
 
 /// A whole capability, or one of its services.
-pub(super) fn subject(of: &CapabilityHealth) -> Failed {
-    Failed::Subject(Subject { capability: of.capability, service: of.service.clone() }.id())
+pub(super) fn subject(health: &CapabilityHealth) -> Failed {
+    Failed::Subject(Subject { capability: health.capability, service: health.service.clone() }.id())
 }
 
 pub(super) fn member(component: &str, host: &model::HostName) -> Failed {
@@ -152,8 +151,11 @@ pub(super) fn member(component: &str, host: &model::HostName) -> Failed {
 
 fn failing(health: &Health) -> BTreeSet<Failed> {
     let hosts = health.hosts.iter().filter(|host| !host.reached).map(|host| Failed::Host(host.host.to_string()));
-    let members = health.components.iter().flat_map(|of| of.failed.iter().map(|host| member(&of.component, host)));
-    let capabilities = health.capabilities.iter().flat_map(|whole| whole.parts.iter().chain([whole]));
+    let members = health
+        .components
+        .iter()
+        .flat_map(|component| component.failed.iter().map(|host| member(&component.component, host)));
+    let capabilities = health.capabilities.iter().flat_map(|parent| parent.parts.iter().chain([parent]));
     hosts.chain(members).chain(capabilities.filter(|it| it.state == State::Lost).map(subject)).collect()
 }
 
@@ -165,8 +167,8 @@ fn causes(failed: &Failed, health: &Health) -> Vec<Failed> {
         Failed::Host(_) => {}
         Failed::Member { host, .. } => all.push(Failed::Host(host.clone())),
         Failed::Subject(id) => {
-            let whole = health.capabilities.iter().filter(|whole| whole.capability.id() == id);
-            all.extend(whole.flat_map(|whole| &whole.parts).filter(|part| part.state == State::Lost).map(subject));
+            let parent = health.capabilities.iter().filter(|parent| parent.capability.id() == id);
+            all.extend(parent.flat_map(|parent| &parent.parts).filter(|part| part.state == State::Lost).map(subject));
         }
     }
     all

@@ -39,15 +39,15 @@ pub(crate) fn selected(value: Option<String>) -> Option<String> {
     value.filter(|value| !value.is_empty())
 }
 
-/// Waits for a turn, and then runs `read` to its end even if the client leaves. Abandoned requests can therefore neither
-/// pile up reads on the hosts nor interrupt a message on a shared connection.
+/// Acquires a permit, and then runs `read` to completion even if the client disconnects. Abandoned requests can
+/// therefore neither pile up reads on the hosts nor interrupt a message on a shared connection.
 pub(crate) async fn exclusively<T: Send + 'static>(
-    turns: Arc<Semaphore>,
+    semaphore: Arc<Semaphore>,
     read: impl Future<Output = Result<T, Failure>> + Send + 'static,
 ) -> Result<T, Failure> {
-    let turn = turns.acquire_owned().await;
+    let permit = semaphore.acquire_owned().await;
     let task = tokio::spawn(async move {
-        let _turn = turn;
+        let _permit = permit;
         read.await
     });
     task.await.map_err(|error| Failure::failed(error.to_string()))?

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-/// The monotonic clock stops while a laptop sleeps, and the wall clock can be set back. So the larger age counts.
+/// The monotonic clock stops while a laptop sleeps, and the wall clock can be set back. `age` returns the larger.
 #[derive(Clone, Copy)]
 pub(super) struct Moment(Instant, SystemTime);
 
@@ -20,7 +20,7 @@ pub(super) fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// This machine's clock.
+/// This machine's Unix time.
 pub(super) fn local_ms() -> i64 {
     0_i64.saturating_add_unsigned(millis(UNIX_EPOCH.elapsed().unwrap_or_default()))
 }

@@ -1,4 +1,4 @@
-//! The views' state, and the background tasks that keep it current while clients ask for it.
+//! The views' state, and the background tasks that keep it current while clients request it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -43,7 +43,7 @@ impl Monitor {
         Self::start_with_idle_time(source, served_by, IDLE_AFTER)
     }
 
-    /// Stops observing when no client has asked for `idle_after`, until one asks again.
+    /// Pauses observation after `idle_after` without a request, until the next request.
     pub fn start_with_idle_time(source: Arc<dyn Source>, served_by: String, idle_after: Duration) -> Arc<Self> {
         let (shared, mut tasks) = (Arc::new(Shared::new(source)), JoinSet::new());
         let (evaluations, alerts) = watch::channel(None);
@@ -57,13 +57,13 @@ impl Monitor {
         self.state().cluster
     }
 
-    /// Keeps the observation going, or resumes it.
+    /// The current state. Counts as a request, which keeps the observation loop running or resumes it.
     fn state(&self) -> State {
         self.shared.demand.send_replace(Instant::now());
         self.shared.state.borrow().clone()
     }
 
-    /// The same, after the first observation.
+    /// Like `state`, but waits for the first observation.
     async fn settled_state(&self) -> State {
         let mut states = self.shared.state.subscribe();
         if self.state().stage == Stage::Connecting {
@@ -82,7 +82,7 @@ impl Monitor {
         state.seen.ok_or_else(|| unobserved(state.stage))
     }
 
-    /// For views that cannot show an age.
+    /// The latest observation unless it is stale, for views that cannot show an age.
     async fn current(&self) -> Result<Arc<Seen>, Failure> {
         let State { stage, seen, .. } = self.settled_state().await;
         let is_current = |seen: &Arc<Seen>| stage == Stage::Observed && seen.started.age() <= self.stale_after();

@@ -19,16 +19,15 @@ use super::{exclusively, status};
 use crate::api::{ClusterStatus, Stage};
 use crate::source::{Observation, Source, Unobserved};
 
-/// The first observation waits half an interval, within these bounds, for the history to date its failures. On a
-/// control host that has just taken over the virtual IP, the wait delays the news of the failure.
+/// The first observation waits half an interval, within these bounds, for start times from the history. On a
+/// control host that has just taken over the virtual IP, this wait delays the display of the failure.
 const MIN_FIRST_DATES: Duration = Duration::from_millis(250);
 const MAX_FIRST_DATES: Duration = Duration::from_secs(1);
 
-/// What the background tasks and the requests share.
+/// State shared by the background tasks and the requests.
 pub(super) struct Shared {
     pub source: Arc<dyn Source>,
     pub state: watch::Sender<State>,
-    /// When a client last asked.
     pub demand: watch::Sender<Instant>,
     /// One read of the history at a time bounds the memory that clients can demand.
     history_turn: Arc<Semaphore>,
@@ -41,14 +40,14 @@ pub(super) struct State {
     pub revision: u64,
     /// The latest observation that succeeded.
     pub seen: Option<Arc<Seen>>,
-    /// Unlike `seen`, it is kept while the loop is idle.
+    /// Unlike `latest`, it is kept while the loop is idle.
     pub cluster: Option<Arc<Cluster>>,
 }
 
 pub(super) struct Seen {
     pub observation: Observation,
     pub down_since: DownSince,
-    /// Whether a later observation may have more of these dates.
+    /// Whether a later observation may add entries to `down_since`.
     pub is_dating: bool,
     /// No part of the observation is older.
     pub started: Moment,
@@ -85,7 +84,7 @@ impl Shared {
     }
 }
 
-/// Observes while clients ask, and for `idle_after` longer.
+/// Observes until no client has sent a request for `idle_after`, and resumes on the next request.
 pub(super) async fn run(shared: Arc<Shared>, idle_after: Duration) {
     let mut demand = shared.demand.subscribe();
     let mut observer = Observer { shared: &shared, tracker: Tracker::default(), rendered: None };
@@ -168,7 +167,7 @@ impl Observer<'_> {
     }
 
     fn publish_gap(&mut self, stage: Stage, failure: Option<Failure>) {
-        // Anything may recover and fail again unseen.
+        // During the gap, a member may recover and fail again, so the start times are discarded.
         self.tracker = Tracker::default();
         self.shared.state.send_modify(|state| {
             (state.stage, state.failure) = (stage, failure.map(Arc::new));

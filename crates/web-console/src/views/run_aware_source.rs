@@ -14,7 +14,7 @@ use ops::history::Report;
 
 use crate::source::{Observation, Source, Unobserved};
 
-/// Shorter than a run that logs in to a host.
+/// Shorter than any run that logs in to a host.
 const RUN_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Until a cluster has been seen, it pauses during a run: connecting would upload the binary alongside that run. After a
@@ -26,11 +26,11 @@ pub struct RunAwareSource {
     has_seen_cluster: AtomicBool,
     /// Whether there was no cluster, or not even a file, at some time since a cluster was last seen.
     expects_no_cluster: AtomicBool,
-    /// Whether that was reported during a run, which may deploy the cluster.
+    /// Whether `NotDeployed` was reported without observing, during a run that may deploy the cluster.
     has_assumed: AtomicBool,
-    /// In the latest observation.
+    /// Whether the latest observation reached all hosts.
     has_reached_all: AtomicBool,
-    /// Since the latest observation outside a run.
+    /// Whether a run was active since the latest observation outside a run.
     has_run: AtomicBool,
 }
 
@@ -81,7 +81,7 @@ impl Source for RunAwareSource {
         if self.notice_run() {
             !self.has_seen_cluster.load(Relaxed) && !self.expects_no_cluster.load(Relaxed)
         } else {
-            // One pause withdraws the assumption, because the first observation after the run can take a while.
+            // Pause once to clear the assumed `NotDeployed`: the first observation after the run can take a while.
             self.has_assumed.swap(false, Relaxed)
         }
     }

@@ -36,7 +36,7 @@ pub(super) fn view(observation: &Observation, down_since: &DownSince, texts: &Te
     let capabilities = health
         .capabilities
         .iter()
-        .flat_map(|whole| [whole].into_iter().chain(whole.parts.iter().filter(|part| part.service.is_some())));
+        .flat_map(|parent| [parent].into_iter().chain(parent.parts.iter().filter(|part| part.service.is_some())));
     let components: Vec<_> = health.components.iter().map(|component| mapping.component(component)).collect();
     let message =
         |Advice { host, note, text }| Message { host: host.map(|host| host.0), text, ..Message::of(&note, texts) };
@@ -72,53 +72,60 @@ fn condition(state: State) -> Condition {
 }
 
 impl Mapping<'_> {
-    /// Several probes can fail for one reason.
+    /// Removes duplicates, because several probes can fail for one reason.
     fn messages<'n>(&self, notes: impl IntoIterator<Item = &'n Note>) -> Vec<Message> {
         let mut listed = BTreeSet::new();
         notes.into_iter().filter(|note| listed.insert(*note)).map(|note| Message::of(note, self.texts)).collect()
     }
 
-    fn capability(&self, of: &CapabilityHealth) -> CapabilityStatus {
-        let whole = of.capability.id();
-        let id = of.service.as_ref().map_or_else(|| whole.to_owned(), |service| format!("{whole}/{service}"));
+    fn capability(&self, health: &CapabilityHealth) -> CapabilityStatus {
+        let parent_id = health.capability.id();
+        let id =
+            health.service.as_ref().map_or_else(|| parent_id.to_owned(), |service| format!("{parent_id}/{service}"));
         CapabilityStatus {
             title: self.texts.capability(&id),
             id,
-            parent: of.service.as_ref().map(|_| whole.to_owned()),
-            state: condition(of.state),
-            tolerance: of.margin,
-            planned_tolerance: of.full_margin,
-            external: of.external,
-            down_since_ms: self.down_since.get(&down_since::subject(of)).copied().filter(|_| of.state == State::Lost),
-            messages: self.messages(&of.notes),
+            parent: health.service.as_ref().map(|_| parent_id.to_owned()),
+            state: condition(health.state),
+            tolerance: health.margin,
+            planned_tolerance: health.full_margin,
+            external: health.external,
+            down_since_ms: self
+                .down_since
+                .get(&down_since::subject(health))
+                .copied()
+                .filter(|_| health.state == State::Lost),
+            messages: self.messages(&health.notes),
         }
     }
 
-    fn component(&self, of: &ComponentHealth) -> ComponentStatus {
+    fn component(&self, health: &ComponentHealth) -> ComponentStatus {
         let Observation { cluster, reports, .. } = self.observation;
-        let failed: BTreeSet<_> = of.failed.iter().collect();
+        let failed: BTreeSet<_> = health.failed.iter().collect();
         let is_probed = |host: &&HostName| {
-            failed.contains(*host) || reports.get(*host).into_iter().flatten().any(|it| it.component == of.component)
+            failed.contains(*host)
+                || reports.get(*host).into_iter().flatten().any(|it| it.component == health.component)
         };
-        let hosts = components::hosts_of(cluster, &of.component).into_iter().map(|host| &host.name).filter(is_probed);
-        // The terminal does not highlight each component of an unreachable host, but it does not call them healthy.
-        let least = if of.healthy < of.total { State::Degraded } else { State::Healthy };
-        let Named { id, title } = Named::component(&of.component, self.texts);
+        let hosts =
+            components::hosts_of(cluster, &health.component).into_iter().map(|host| &host.name).filter(is_probed);
+        // Like the CLI, report a component with an unreachable member as at least degraded.
+        let minimum_state = if health.healthy < health.total { State::Degraded } else { State::Healthy };
+        let Named { id, title } = Named::component(&health.component, self.texts);
         ComponentStatus {
             id,
             title,
-            state: condition(report::status::condition(of).max(least)),
-            healthy: of.healthy,
-            total: of.total,
-            members: hosts.map(|host| self.member(of, host, failed.contains(host))).collect(),
+            state: condition(report::status::condition(health).max(minimum_state)),
+            healthy: health.healthy,
+            total: health.total,
+            members: hosts.map(|host| self.member(health, host, failed.contains(host))).collect(),
         }
     }
 
-    fn member(&self, of: &ComponentHealth, name: &HostName, has_failed: bool) -> MemberStatus {
+    fn member(&self, health: &ComponentHealth, name: &HostName, has_failed: bool) -> MemberStatus {
         let host = self.hosts.get(name);
-        let own = of.notes.iter().filter(|(host, _)| host == name).map(|(_, note)| note);
-        let absence = host.filter(|host| !host.reached).and_then(|host| host.notes.first());
-        let notes: Vec<&Note> = absence.into_iter().chain(own).collect();
+        let member_notes = health.notes.iter().filter(|(host, _)| host == name).map(|(_, note)| note);
+        let unreachable_note = host.filter(|host| !host.reached).and_then(|host| host.notes.first());
+        let notes: Vec<&Note> = unreachable_note.into_iter().chain(member_notes).collect();
         let is_running = (!notes.is_empty() && host.is_some_and(|host| host.only_yields_roles()))
             || notes.iter().any(|note| CATCHING_UP.contains(&note.code.as_str()));
         let state = match (has_failed, notes.is_empty()) {
@@ -129,7 +136,7 @@ impl Mapping<'_> {
         MemberStatus {
             host: name.to_string(),
             state,
-            down_since_ms: self.down_since.get(&down_since::member(&of.component, name)).copied(),
+            down_since_ms: self.down_since.get(&down_since::member(&health.component, name)).copied(),
             messages: self.messages(notes),
         }
     }

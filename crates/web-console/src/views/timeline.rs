@@ -24,9 +24,9 @@ pub(super) fn filter(query: HistoryQuery, now_ms: i64) -> Filter {
 
 pub(super) fn view(report: &Report<Timeline>, limit: Option<usize>, texts: &Texts) -> HistoryView {
     // A full page already tells the client that there may be more.
-    let is_cut = report.content.truncated && limit.is_none_or(|limit| report.content.events.len() < limit);
+    let is_incomplete = report.content.truncated && limit.is_none_or(|limit| report.content.events.len() < limit);
     let unreachable = report.unreachable.iter().map(|(host, why)| unreachable_warning(host, why));
-    let warnings = unreachable.chain(is_cut.then(|| Note::new("console-history-incomplete")));
+    let warnings = unreachable.chain(is_incomplete.then(|| Note::new("console-history-incomplete")));
     HistoryView {
         incidents: report.content.incidents.iter().rev().map(|it| incident(it, texts)).collect(),
         entries: report.content.events.iter().rev().map(|it| entry(it, texts)).collect(),

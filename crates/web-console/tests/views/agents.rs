@@ -1,4 +1,4 @@
-//! What the console on a control host, and the history, conclude when agents do not answer.
+//! The health that the console on a control host and the history derive when agents do not answer.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ enum Peer {
     Dead,
 }
 
-/// On node1, which otherwise passes every probe, is the writer and holds the virtual IPs.
+/// A fault on node1, which otherwise passes every probe, is the writer and holds the virtual IPs.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Fault {
     Nothing,
@@ -140,7 +140,7 @@ fn the_writer_is_shown() {
 }
 
 #[test]
-fn the_advice_leads_with_the_stopped_agent() {
+fn the_first_advice_is_to_restart_the_stopped_agent() {
     for (second, hosts) in [(Peer::Working, "node3"), (Peer::Stopped, "node2, node3")] {
         for language in ["en", "zh-CN"] {
             let health = shown([second, Peer::Stopped], Fault::Nothing);

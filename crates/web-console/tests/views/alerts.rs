@@ -8,7 +8,7 @@ use wire::history::{Event, Record};
 use crate::support::{GALERA, NOW_MS, Scene, english, start};
 
 #[tokio::test]
-async fn a_condition_of_unknown_age_is_firing_and_undated() {
+async fn a_condition_of_unknown_age_fires_without_a_start_time() {
     for (dead, state) in [(vec![], AlertState::Inactive), (vec!["node2"], AlertState::Firing)] {
         let view = start(Scene::new(GALERA, &dead)).1.alerts(&english()).await.unwrap();
         let alert = |name: &str| view.alerts.iter().find(|it| it.name == name).unwrap();
@@ -38,7 +38,7 @@ async fn a_condition_that_began_recently_is_pending() {
 }
 
 #[tokio::test]
-async fn the_first_evaluation_uses_the_dates_of_the_history() {
+async fn the_first_evaluation_takes_start_times_from_the_history() {
     let event = Event::MemberFailed { component: "etcd".into(), reason: None };
     let history = Some(vec![(0, Record { at_ms: NOW_MS - 1000, host: "node2".into(), event })]);
     let view = start(Scene { history, ..Scene::new(GALERA, &["node2"]) }).1.alerts(&english()).await.unwrap();
@@ -47,7 +47,7 @@ async fn the_first_evaluation_uses_the_dates_of_the_history() {
 }
 
 #[test]
-fn every_rule_of_every_example_can_be_evaluated_and_has_a_plain_runbook_entry() {
+fn every_alert_rule_parses_and_has_a_plain_text_runbook_entry() {
     let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples")).unwrap();
     let mut rules = std::collections::BTreeSet::new();
     for path in files.map(|entry| entry.unwrap().path()).filter(|path| path.is_file()) {

@@ -10,7 +10,7 @@ use web_console::views::{Monitor, RunAwareSource};
 
 use crate::support::{GALERA, Scene, english, eventually, scripted, start};
 
-/// From the stream, because a single request waits while the console is connecting.
+/// Reads the event stream, because a single request waits while the console is connecting.
 async fn until_connecting(monitor: &Arc<Monitor>) {
     let events = Arc::clone(monitor).events(english()).take(100);
     assert!(events.any(|live| std::future::ready(live.stage == Stage::Connecting)).await);
@@ -25,7 +25,7 @@ async fn a_slow_first_connection_is_not_shown_as_missing_keys() {
 }
 
 #[tokio::test]
-async fn the_first_run_has_the_hosts_to_itself_and_leaves_no_back_off() {
+async fn observation_pauses_during_the_first_run_and_resumes_without_back_off() {
     // The first source never connects, as during a long back-off.
     let (stuck, fresh) = (scripted(Scene { lacks_keys: true, ..Scene::default() }), scripted(Scene::new(GALERA, &[])));
     let (sources, is_used) = ([Arc::clone(&stuck), fresh], AtomicBool::new(false));
@@ -49,7 +49,7 @@ async fn the_first_run_has_the_hosts_to_itself_and_leaves_no_back_off() {
 }
 
 #[tokio::test]
-async fn a_cluster_is_not_deployed_until_its_first_run_ends() {
+async fn the_stage_stays_not_deployed_until_the_first_run_ends() {
     let hosts = scripted(Scene { is_undeployed: true, ..Scene::default() });
     let (shared, running) = (Arc::clone(&hosts), Arc::new(AtomicBool::new(false)));
     let is_running = Arc::clone(&running);

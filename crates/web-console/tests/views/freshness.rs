@@ -1,4 +1,4 @@
-//! Old data is never presented as current, and failures are dated only by evidence.
+//! Old data is never presented as current, and a failure has a start time only if it is known.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -24,7 +24,7 @@ async fn the_last_observation_ages_while_the_source_fails() {
 }
 
 #[tokio::test]
-async fn the_stream_repeats_the_cluster_only_after_a_change_and_outlives_a_hung_source() {
+async fn the_stream_resends_the_cluster_only_on_change_and_survives_a_hung_source() {
     let (source, monitor) = start(Scene::new(GALERA, &[]));
     monitor.live(&english()).await;
     source.scene.send_modify(|scene| scene.hangs = true);
@@ -54,7 +54,7 @@ async fn an_idle_monitor_stops_and_gives_a_returning_client_no_old_data() {
 }
 
 #[tokio::test]
-async fn the_history_dates_a_failure_that_began_before_the_console_started() {
+async fn down_since_comes_from_the_history_for_a_failure_before_startup() {
     let failed = || Event::MemberFailed { component: "etcd".into(), reason: None };
     let recovered = Event::MemberRecovered { component: "etcd".into(), down_ms: 1 };
     let events = [(900_000, failed()), (800_000, recovered), (600_000, failed())];

@@ -30,7 +30,7 @@ async fn dead_hosts_show_with_their_impact_and_remedy() {
         assert_eq!(status.endpoints[0].holders, [format!("node{}", dead.len() + 1)]);
         let etcd = status.components.iter().find(|it| it.id == "etcd").unwrap();
         assert_eq!((etcd.state, etcd.members.len()), (state, 3));
-        assert!(status.hosts.iter().all(|it| it.down_since_ms.is_none()), "nothing dates these failures");
+        assert!(status.hosts.iter().all(|it| it.down_since_ms.is_none()), "the start times are unknown");
     }
 }
 
@@ -49,7 +49,7 @@ async fn maintenance_shows_the_tolerance_once_the_host_is_stopped() {
 }
 
 #[tokio::test]
-async fn the_last_resort_names_the_survivor_in_both_languages() {
+async fn recovery_advice_suggests_the_surviving_host_in_both_languages() {
     for (language, is_chinese) in [("en", false), ("zh-CN", true)] {
         let status = status(Scene::new(GALERA, &["node1", "node2"]), language).await;
         let last = status.advice.last().unwrap();
@@ -103,7 +103,7 @@ async fn a_service_is_listed_under_its_capability() {
 }
 
 #[tokio::test]
-async fn certificates_warn_when_their_alert_would() {
+async fn certificate_expiry_warnings_use_the_alert_threshold() {
     let mut scene = Scene::new(GALERA, &[]);
     scene.adjust = Some(|host, report| {
         if report.component == "identity" {
@@ -120,7 +120,7 @@ async fn certificates_warn_when_their_alert_would() {
 }
 
 #[tokio::test]
-async fn no_takeover_is_promised_without_a_quorum() {
+async fn advice_announces_a_writer_takeover_only_with_a_quorum() {
     for (dead, is_promised) in [(vec!["node1"], true), (vec!["node1", "node2"], false)] {
         let mut scene = Scene::new(GALERA, &dead);
         scene.adjust = Some(|_, report| {

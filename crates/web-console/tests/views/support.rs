@@ -36,7 +36,7 @@ pub struct Scene {
     pub is_undeployed: bool,
     /// Whether the source omits records of the history.
     pub cuts_history: bool,
-    /// Without it, reads of the history never return.
+    /// If `None`, reads of the history never return.
     pub history: Option<Vec<(u64, Record)>>,
 }
 
@@ -50,14 +50,14 @@ impl Scene {
         let cluster = model::parse(&self.file).unwrap();
         let live: Vec<_> = cluster.hosts.iter().filter(|host| !self.dead.contains(&host.name.as_str())).collect();
         let has_quorum = 2 * live.len() > cluster.hosts.len();
-        let of_host = |(place, host): (usize, &&model::Host)| {
+        let host_reports = |(index, host): (usize, &&model::Host)| {
             let report = |wire::Probe { component, name, .. }| {
                 let ok = has_quorum || !["etcd", "galera"].contains(&component.as_str());
                 let mut readings = BTreeMap::new();
                 if name.starts_with("holds-") {
-                    readings.insert("holds".to_owned(), if place == 0 { "yes" } else { "no" }.to_owned());
+                    readings.insert("holds".to_owned(), if index == 0 { "yes" } else { "no" }.to_owned());
                 }
-                if component == "galera" && ok && place == 0 {
+                if component == "galera" && ok && index == 0 {
                     readings.insert(wire::LEADS.to_owned(), "writer".to_owned());
                 }
                 let mut report = ProbeReport { component, name, ok, note: None, readings, took_ms: 1 };
@@ -68,7 +68,7 @@ impl Scene {
             };
             (host.name.clone(), probes(&cluster, host).into_iter().map(report).collect::<Vec<_>>())
         };
-        let reports = live.iter().enumerate().map(of_host).collect();
+        let reports = live.iter().enumerate().map(host_reports).collect();
         let unreachable = Note::new("host-unreachable").with("error", "timeout");
         let absent = self.dead.iter().map(|host| (HostName::from(*host), unreachable.clone())).collect();
         let mut health = health(ClusterReports { cluster: &cluster, reports: &reports, absent: &absent, moving: None });

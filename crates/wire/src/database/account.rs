@@ -10,10 +10,9 @@ pub enum SqlAuth {
     Socket,
     /// A certificate from the cluster CA, over TCP.
     Certificate,
-    /// The same, with exactly this subject.
+    /// Like `Certificate`, with exactly this subject.
     Subject(String),
-    /// The password of that name among the cluster's secrets; the value is filled in on the way to a host and is
-    /// never part of a plan.
+    /// The password with this name in the cluster secrets. `value` is set only when sent to a host, never in a plan.
     Password {
         name: String,
         #[serde(default, skip_serializing_if = "Option::is_none")]

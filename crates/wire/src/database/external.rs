@@ -18,10 +18,10 @@ pub struct ExternalServer {
     /// Whether the session uses TLS; `None`: if the server offers it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<bool>,
-    /// With this, the session uses TLS whatever `tls` says.
+    /// If set, the session uses TLS regardless of `tls`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verify: Option<Verification>,
-    /// Filled in on the way to a host; never part of a plan.
+    /// Set only when sent to a host, never in a plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<Secret>,
 }
@@ -37,7 +37,7 @@ impl ExternalServer {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Verification {
-    /// The only trusted certificates, as PEM. Filled in with the password; while it is empty, every server is rejected.
+    /// The only trusted certificates, as PEM. Set with the password; while it is empty, every server is rejected.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub ca: String,
     /// Whether the certificate must also list [`ExternalServer::host`].
@@ -50,21 +50,21 @@ pub struct Verification {
 pub struct ExternalFacts {
     /// As the server reports it, such as `8.0.36` or `10.11.6-MariaDB`.
     pub version: String,
-    /// `version_comment`: who built it.
+    /// The server's `version_comment`, which identifies the vendor.
     pub comment: String,
     pub read_only: bool,
     /// Whether the session was encrypted.
     pub encrypted: bool,
     /// The fastest of several no-op statements, in microseconds.
     pub round_trip_us: u64,
-    /// Of the schemas asked for, those that the account sees.
+    /// The requested schemas that are visible to the account.
     pub schemas: BTreeMap<String, SchemaFacts>,
     /// The account's grants, without authentication details.
     pub grants: Vec<Grant>,
     /// Exceptions to its global grants (MySQL's partial revokes).
     #[serde(default)]
     pub revokes: Vec<Grant>,
-    /// Whether it has roles too, which may let it do more.
+    /// Whether the account also has roles, which may grant additional privileges.
     pub roles: bool,
 }
 
@@ -92,7 +92,7 @@ pub enum ExternalError {
     TlsNotOffered,
     /// The account uses this authentication plugin, which the client does not implement.
     AuthPlugin(String),
-    /// Anything else.
+    /// Any other error.
     Refused(String),
 }
 

@@ -4,13 +4,13 @@ use serde::{Deserialize, Serialize};
 
 /// The pause marker, in the state directory of database hosts and load balancers.
 pub const FILE: &str = "pause.json";
-/// The probe reading that is 1 during a pause, and otherwise 0.
+/// Reading key: 1 during a pause, and otherwise 0.
 pub const PAUSED: &str = "failoverPaused";
-/// Its metric. Agents that do not export it cannot be paused.
+/// The metric of [`PAUSED`]. Agents that do not export it cannot be paused.
 pub const METRIC: &str = "quorate_database_failover_paused";
-/// The probe reading that names the writer of a pause.
+/// Reading key: the host that keeps the writer role during a pause.
 pub const WRITER: &str = "pausedWriter";
-/// The probe reading of that writer while it cannot commit.
+/// Reading key: set on that writer while it cannot commit.
 pub const UNAVAILABLE: &str = "writerUnavailable";
 /// The note of a capability whose failover is paused.
 pub const NOTE: &str = "failover-paused";

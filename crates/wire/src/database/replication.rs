@@ -54,7 +54,6 @@ pub const MAY_TAKE_OVER: &str = "replication-may-take-over";
 /// if it had no other replica.
 pub const SYNC_HANDOVER_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// A request to the agent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum AgentRequest {
@@ -77,7 +76,6 @@ pub enum AgentRequest {
     Resume {},
 }
 
-/// The agent's reply.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum AgentReply {
@@ -93,7 +91,7 @@ pub struct Status {
     pub host: String,
     #[serde(rename = "standing")]
     pub state: MemberState,
-    /// The note code of what the host is waiting for, or of why it is fencing itself.
+    /// The note code of the reason why the host is waiting or fencing itself.
     pub why: Option<String>,
     /// Writes are acknowledged without a replica. Set only on a primary.
     pub asynchronous: bool,
@@ -105,7 +103,7 @@ pub struct Status {
     /// This is the synchronous replica, and another replica could take that role.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub relievable: bool,
-    /// Who holds the leader key now.
+    /// The current holder of the leader key.
     pub leader: Option<String>,
     /// The database's record in etcd. `None` if it was never bootstrapped.
     pub record: Option<RecordSummary>,
@@ -163,7 +161,7 @@ pub struct Verification {
 }
 
 impl Status {
-    /// Whether the host may lack writes that its log's position counts.
+    /// Whether a replication filter may have dropped writes that the host's log position includes.
     pub fn filtered(&self) -> bool {
         self.trouble.as_ref().is_some_and(|note| [FILTERED, WAS_FILTERED].contains(&note.code.as_str()))
     }
@@ -189,7 +187,6 @@ pub fn last(position: &str) -> u64 {
     position.split(',').filter_map(|gtid| gtid.rsplit('-').next()?.trim().parse::<u64>().ok()).sum()
 }
 
-/// What a host is doing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum MemberState {
@@ -203,7 +200,7 @@ pub enum MemberState {
     Fencing,
 }
 
-/// The part of etcd's record that others need.
+/// The part of the record in etcd that status reports need.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RecordSummary {
@@ -220,7 +217,7 @@ pub struct RecordSummary {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Server {
-    /// It answers.
+    /// The server responds.
     pub up: bool,
     /// Identifies its current incarnation as a replica.
     pub instance: String,

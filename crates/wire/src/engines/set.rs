@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_state_of_earlier_releases_is_read_and_written_unchanged() {
+    fn the_single_image_format_of_earlier_releases_round_trips() {
         let stored =
             r#"{"digest":"01","signer":"key","architecture":"amd64","packages":{"a":{"version":"1","setup":{}}}}"#;
         let set: ImageSet = serde_json::from_str(stored).unwrap();
@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn an_image_replaces_only_that_of_its_architecture() {
+    fn a_later_image_replaces_only_the_same_architecture() {
         let image = |architecture, digest: &str| Image { architecture, digest: digest.to_owned(), ..Image::default() };
         let given = [
             image(Architecture::Aarch64, "old"),

@@ -48,7 +48,7 @@ pub enum Check {
     /// This node's probe pod reaches those of other nodes, and resolves a name. The addresses are those of the DNS and API
     /// Services. Not ok if the pods cannot be listed; without readings if this node has no probe pod.
     PodNetwork { dns: SocketAddr, api: SocketAddr },
-    /// This storage class is there, and no claim waits long for a volume.
+    /// This storage class exists, and no claim waits long for a volume.
     Binds { class: String },
     /// No pod waits for a lost node to be tainted or fenced, or for a volume that another node holds.
     NoBlockedPods,
@@ -56,6 +56,6 @@ pub enum Check {
     Ready,
     /// This node does not wait for its network plugin while one of its host-network pods fails to start.
     NetworkPlugin,
-    /// The API answers at the address of its service, so kube-proxy has done its work on this node.
+    /// The API answers at the address of its service, so kube-proxy works on this node.
     Service { address: SocketAddr },
 }

@@ -35,7 +35,7 @@ pub struct NodeFacts {
     pub whole: bool,
     #[serde(default, skip_serializing_if = "EncryptionFacts::is_empty")]
     pub encryption: EncryptionFacts,
-    /// Equal on control plane nodes that have the same CAs.
+    /// A fingerprint of the CAs: equal on control plane nodes that have the same ones.
     #[serde(default)]
     pub authorities: String,
     /// The API servers' CA has been rotated, or is being rotated.
@@ -60,10 +60,10 @@ pub struct ApiFacts {
     /// [`ETCD_SECRET`](super::ETCD_SECRET) is valid, or is managed by the operator.
     #[serde(default)]
     pub etcd_secret: bool,
-    /// The DaemonSet of [`Work::NetworkProbe`](super::Work::NetworkProbe) does not exist.
+    /// The DaemonSet of [`super::NodeOperation::NetworkProbe`] does not exist.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_network_probe: bool,
-    /// By name, each with its provisioner.
+    /// The provisioner of each storage class, by name.
     #[serde(default)]
     pub storage_classes: BTreeMap<String, String>,
     /// The storage classes that Quorate created.
@@ -81,12 +81,12 @@ pub struct ApiFacts {
     /// The key with which all Secrets were last rewritten.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub encrypted_with: Option<String>,
-    /// [`Work::TellPods`](super::Work::TellPods) is due.
+    /// [`super::NodeOperation::TellPods`] is due.
     #[serde(default)]
     pub untold_pods: bool,
-    /// [`Work::RestartPods`](super::Work::RestartPods) is due.
+    /// [`super::NodeOperation::RestartPods`] is due.
     #[serde(default)]
     pub outdated_pods: bool,
-    /// By version, the nodes whose kubelet has it.
+    /// The nodes by kubelet version.
     pub kubelets: BTreeMap<String, BTreeSet<String>>,
 }

@@ -1,4 +1,4 @@
-//! Node labels and taints, manifests and user kubeconfigs, as they travel between the operator and the hosts.
+//! Node labels and taints, manifests and user kubeconfigs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -23,8 +23,8 @@ pub struct Taint {
 /// In the notation of `kubectl taint`.
 impl fmt::Display for Taint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let sign = if self.value.is_empty() { "" } else { "=" };
-        write!(f, "{}{sign}{}:{}", self.key, self.value, self.effect)
+        let separator = if self.value.is_empty() { "" } else { "=" };
+        write!(f, "{}{separator}{}:{}", self.key, self.value, self.effect)
     }
 }
 
@@ -32,7 +32,7 @@ impl fmt::Display for Taint {
 pub struct ObservedLabels {
     /// As last applied.
     pub recorded: NodeLabels,
-    /// The part of it that the node still has.
+    /// The part of `recorded` that the node still has.
     pub present: NodeLabels,
 }
 

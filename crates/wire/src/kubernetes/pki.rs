@@ -2,8 +2,8 @@
 
 pub const PKI: &str = "/etc/kubernetes/pki";
 
-/// The file stems of the CAs in [`PKI`]. Their certificates and keys are cluster secrets ([`secret`]). During a
-/// rotation, a CA's file has two certificates, and the first is the issuer of new certificates.
+/// The file stems of the CAs in [`PKI`]. Their certificates and keys are cluster secrets ([`secret_name`]). During
+/// a rotation, a CA's file has two certificates, and the first is the issuer of new certificates.
 pub const AUTHORITIES: [&str; 4] = [CA, CLIENT_CA, FRONT_PROXY_CA, ETCD_CA];
 /// The API servers' CA. The token signing key is rotated with it, because pods depend on both.
 pub const CA: &str = "ca";

@@ -1,10 +1,10 @@
-//! The programs and images of a Kubernetes release.
+//! The binaries and images of a Kubernetes release.
 
 use serde::{Deserialize, Serialize};
 
-/// The programs of each release, under its version.
+/// The binaries of each release, in a directory per version.
 pub const RELEASES: &str = "/usr/local/lib/quorate-kubernetes";
-/// In [`RELEASES`]: a link to the one whose kubelet runs.
+/// In [`RELEASES`]: a link to the release whose kubelet runs.
 pub const CURRENT: &str = "current";
 /// The binaries that Quorate downloads for a release.
 pub const PROGRAMS: [&str; 3] = ["kubeadm", "kubelet", "kubectl"];
@@ -40,11 +40,11 @@ pub fn list_images_arguments<'a>(version: &'a str, repository: &'a str) -> [&'a 
     ["config", "images", "list", "--kubernetes-version", version, "--image-repository", repository]
 }
 
-/// The images from kubeadm's list that a control plane node (`master`) or another node needs.
-pub fn images(listed: &str, repository: &str, master: bool) -> Vec<String> {
+/// The images from kubeadm's list that a control plane node or a worker needs.
+pub fn images(listed: &str, repository: &str, is_control_plane: bool) -> Vec<String> {
     let needed = |image: &&str| match image.rsplit('/').next().and_then(|last| last.split(':').next()) {
         Some("etcd" | "pause") => false,
-        Some("kube-apiserver" | "kube-controller-manager" | "kube-scheduler") => master,
+        Some("kube-apiserver" | "kube-controller-manager" | "kube-scheduler") => is_control_plane,
         _ => true,
     };
     listed.split_whitespace().filter(needed).map(str::to_owned).chain([format!("{repository}/{PAUSE}")]).collect()
@@ -62,13 +62,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_gets_the_images_that_it_runs() {
+    fn the_image_list_depends_on_the_node_role() {
         let listed =
             "m:5000/kube-apiserver:v1\nm:5000/kube-proxy:v1\nm:5000/coredns:v2\nm:5000/pause:3.2\nm:5000/etcd:3\n";
-        let of_worker = images(listed, "m:5000", false);
-        assert_eq!(of_worker, ["m:5000/kube-proxy:v1", "m:5000/coredns:v2", "m:5000/pause:3.9"]);
+        let worker_images = images(listed, "m:5000", false);
+        assert_eq!(worker_images, ["m:5000/kube-proxy:v1", "m:5000/coredns:v2", "m:5000/pause:3.9"]);
         assert_eq!(images(listed, "m:5000", true).len(), 4);
-        let others: Vec<_> = of_worker.iter().filter_map(|image| nested(image)).collect();
+        let others: Vec<_> = worker_images.iter().filter_map(|image| nested(image)).collect();
         assert_eq!((others.as_slice(), nested(&others[0])), (&["m:5000/coredns/coredns:v2".to_owned()][..], None));
     }
 }

@@ -31,7 +31,7 @@ pub struct Node {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proxy {
     pub url: String,
-    /// Domains with all names in them, addresses and networks that are reached without it.
+    /// The domains (with their subdomains), addresses and networks that bypass the proxy.
     pub except: Vec<String>,
 }
 

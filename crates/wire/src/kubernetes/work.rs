@@ -24,10 +24,10 @@ pub enum Work {
         /// Nodes restart their kubelets one at a time.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         rolling: bool,
-        /// Filled in like `issued`.
+        /// Set like `issued`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         serving: Option<IssuedCertificate>,
-        /// Filled in on the way to a host; never part of a plan.
+        /// Set only when sent to a host, never in a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         issued: Option<IssuedCertificate>,
     },
@@ -46,7 +46,7 @@ pub enum Work {
         apply: Vec<String>,
         /// No longer in the cluster file. Their objects stay.
         forget: Vec<String>,
-        /// A [`ManifestUpdate`](super::ManifestUpdate) as JSON. Filled in on the way to a host; never part of a plan.
+        /// A [`ManifestUpdate`](super::ManifestUpdate) as JSON. Set only when sent to a host, never in a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         update: Option<Secret>,
     },
@@ -92,7 +92,7 @@ pub enum Work {
     Halt { node: String },
     /// The node stops all pods, and its kubelet cannot start until [`Self::Resume`].
     Suspend { node: String, suspension: Suspension },
-    /// The next run may start the kubelet.
+    /// Ends a [`Self::Suspend`], so that the next run may start the kubelet.
     Resume { node: String },
     /// The node stops all pods, and drops its certificates and its bridge. A control plane node records `master`, which
     /// the next run starts.
@@ -102,7 +102,7 @@ pub enum Work {
 }
 
 impl Work {
-    /// As a plan shows it.
+    /// The resource key that a plan shows.
     pub fn key(&self) -> String {
         match self {
             Self::Fetch { release, .. } => format!("kubernetesRelease:{}", release.version),

@@ -30,10 +30,10 @@ impl Digest {
         Self(bytes.iter().map(|byte| format!("{byte:02x}")).collect())
     }
 
-    /// From its digits alone.
+    /// Parses the digits without the `sha256:` prefix.
     pub fn from_hex(hex: &str) -> Option<Self> {
-        let right = hex.len() == 64 && hex.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'));
-        right.then(|| Self(hex.to_owned()))
+        let is_valid = hex.len() == 64 && hex.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'));
+        is_valid.then(|| Self(hex.to_owned()))
     }
 
     pub fn hex(&self) -> &str {
@@ -106,7 +106,7 @@ pub struct Catalogue {
 }
 
 impl Catalogue {
-    /// Every image and file, with the digest that stands for it.
+    /// Every image and file, with its digest.
     pub fn items(&self) -> BTreeMap<&str, &Digest> {
         let images = self.images.iter().map(|(name, image)| (name.as_str(), &image.manifest));
         images.chain(self.files.iter().map(|(path, digest)| (path.as_str(), digest))).collect()
@@ -124,24 +124,24 @@ impl Catalogue {
     /// # Errors
     /// The first such name.
     pub fn check(&self) -> Result<(), Note> {
-        let image = |(name, image): &(&String, &Image)| match Image::split(name) {
+        let is_valid_image = |(name, image): &(&String, &Image)| match Image::split(name) {
             (repository, Some(tag)) => is_repository(repository) && is_tag(tag),
             (repository, None) => is_repository(repository) && **name == format!("{repository}@{}", image.manifest),
         };
-        let file = |path: &&String| {
+        let is_valid_file = |path: &&String| {
             let known = [FILES, CHARTS, PACKAGES].iter().any(|kind| path.starts_with(kind))
                 || Architecture::ALL.map(engine_image).contains(&path.as_str());
             known && is_path(path) && !path.match_indices('/').any(|(end, _)| self.files.contains_key(&path[..end]))
         };
-        let wrong = self.images.iter().find(|entry| !image(entry)).map(|(name, _)| name);
-        match wrong.or_else(|| self.files.keys().find(|path| !file(path))) {
+        let invalid_image = self.images.iter().find(|entry| !is_valid_image(entry)).map(|(name, _)| name);
+        match invalid_image.or_else(|| self.files.keys().find(|path| !is_valid_file(path))) {
             Some(name) => Err(Note::new("bundle-name-refused").with("name", name.escape_debug())),
             None => Ok(()),
         }
     }
 }
 
-/// Whether it names a file below a directory, on any filesystem that hosts have.
+/// Whether it is a relative path that cannot escape its directory, and is valid on all host filesystems.
 pub fn is_path(path: &str) -> bool {
     let part = |part: &str| !matches!(part, "" | "." | "..") && part.len() <= 255;
     path.len() <= 1024 && path.split('/').all(part) && !path.contains(|c: char| c.is_control() || c == '\\')
@@ -149,16 +149,20 @@ pub fn is_path(path: &str) -> bool {
 
 /// Whether it is a valid repository name in the distribution protocol.
 pub fn is_repository(name: &str) -> bool {
-    let plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
-    let joins = |signs: &str| matches!(signs, "." | "_" | "__") || signs.bytes().all(|b| b == b'-');
-    let part = |part: &str| part.starts_with(plain) && part.ends_with(plain) && part.split(plain).all(joins);
+    let is_alphanumeric = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
+    let is_separator = |separator: &str| matches!(separator, "." | "_" | "__") || separator.bytes().all(|b| b == b'-');
+    let part = |part: &str| {
+        part.starts_with(is_alphanumeric)
+            && part.ends_with(is_alphanumeric)
+            && part.split(is_alphanumeric).all(is_separator)
+    };
     name.len() <= 255 && name.split('/').all(part)
 }
 
 /// Whether it is a valid tag in the distribution protocol.
 pub fn is_tag(tag: &str) -> bool {
-    let word = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    tag.len() <= 128 && tag.starts_with(word) && tag.chars().all(|c| word(c) || c == '.' || c == '-')
+    let is_word_char = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    tag.len() <= 128 && tag.starts_with(is_word_char) && tag.chars().all(|c| is_word_char(c) || c == '.' || c == '-')
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The bootstrap pair: the data on its hosts, the status that they exchange, and the CLI's requests to them.
 //!
-//! A host keeps blobs by their digests. A [`Catalogue`] gives them names, and a [`Generation`] says which catalogue is served.
+//! A host keeps blobs by their digests. A [`Catalogue`] gives them names, and a [`Generation`] selects the served one.
 
 mod catalogue;
 mod uploads;
@@ -15,13 +15,13 @@ pub use uploads::{Upload, Uploaded, Uploads};
 
 use crate::note::Note;
 
-/// Where a bootstrap host keeps what it serves.
+/// A bootstrap host's content store.
 pub const DIRECTORY: &str = "/var/lib/quorate-bootstrap";
 /// The bootstrap daemon's runtime state, which does not survive a reboot.
 pub const RUNTIME: &str = "/run/quorate-bootstrap";
 /// In [`RUNTIME`]: the [`DaemonStatus`].
 pub const STATUS: &str = "standing.json";
-/// In [`RUNTIME`]: without it nginx serves nothing of the generation.
+/// In [`RUNTIME`]: a flag file. nginx serves the generation only while it exists.
 pub const SERVES: &str = "serves";
 /// In [`RUNTIME`]: the zone file record for the service name, as the bootstrap daemon has selected it.
 pub const RECORD: &str = "record";
@@ -43,7 +43,7 @@ pub const AUTHORITY: &str = "/etc/quorate/pki/ca.crt";
 /// On a witness: the highest [`Revision`] that both bootstrap hosts have reached.
 pub const WITNESS_RECORD: &str = "/var/lib/quorate/witness/revision.json";
 
-/// The reading that names the host which answered.
+/// The reading with the host that answered.
 pub const ANSWERED_BY: &str = "answeredBy";
 /// The reading with the pair's address if the host's resolvers have no reverse record for it.
 pub const NO_REVERSE_DNS: &str = "nameless";
@@ -63,7 +63,7 @@ pub const PUSHED_METRIC: &str = "quorate_bootstrap_pushed_generation";
 #[serde(rename_all = "camelCase")]
 pub struct Content {
     pub bundle: String,
-    /// When the bundle was made, in seconds since 1970.
+    /// When the bundle was built, in seconds since 1970.
     pub created_s: i64,
     /// The catalogue is a blob like all others.
     pub catalogue: Digest,
@@ -72,8 +72,7 @@ pub struct Content {
     pub samples: Vec<String>,
 }
 
-/// What the pair serves between two pushes. Numbers only increase: a rollback is a new generation with the previous
-/// content.
+/// One revision of the served content. Numbers only increase: a rollback is a new generation with the previous content.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Generation {
@@ -99,7 +98,7 @@ pub struct Revision {
     pub uploads: u64,
 }
 
-/// The host that the service name should point to. Of two choices, the later one wins.
+/// The host that the service name should point to. The later selection wins.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ActiveSelection {
@@ -114,11 +113,11 @@ pub struct DaemonStatus {
     pub host: String,
     /// The newest generation that it knows of.
     pub newest: u64,
-    /// Whether it has an older one, and so serves nothing.
+    /// Whether its generation is older than `newest`, so that it serves nothing.
     pub behind: bool,
     /// Any other reason why it serves nothing.
     pub withheld: Option<Note>,
-    /// Whether it yields the service name to its peer, which has everything that this host cannot repair.
+    /// Whether it yields the service name to its peer, which has the content that is damaged here.
     pub yields: bool,
     /// The first few of the images and files that it cannot serve.
     pub damaged: Vec<String>,
@@ -216,7 +215,7 @@ pub enum Check {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum BootstrapRequest {
-    /// Report what the host stores. Any host answers.
+    /// Report the host's generation and uploads. Any host answers.
     Look,
     Catalogue(Digest),
     Uploads,
@@ -272,9 +271,9 @@ pub enum BootstrapReply {
 
 /// The first few names, for a message.
 pub fn abbreviated_list(names: &[String]) -> String {
-    const FEW: usize = 5;
-    let more = (names.len() > FEW).then_some("…");
-    names.iter().take(FEW).map(String::as_str).chain(more).collect::<Vec<_>>().join(", ")
+    const MAX_NAMES: usize = 5;
+    let more = (names.len() > MAX_NAMES).then_some("…");
+    names.iter().take(MAX_NAMES).map(String::as_str).chain(more).collect::<Vec<_>>().join(", ")
 }
 
 /// The name for a reverse DNS lookup of an address.
@@ -293,7 +292,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reverse_builds_the_ptr_name() {
+    fn ptr_names_are_built_for_ipv4_and_ipv6() {
         assert_eq!(reverse([10, 88, 0, 11].into()), "11.0.88.10.in-addr.arpa");
         assert_eq!(reverse("fd00::1a".parse().unwrap()), format!("a.1.{}0.0.d.f.ip6.arpa", "0.".repeat(26)));
     }

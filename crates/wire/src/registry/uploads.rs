@@ -28,7 +28,7 @@ pub struct Upload {
 impl Upload {
     /// The sort key. The digest breaks ties, because two hosts may write in the same millisecond.
     fn rank(&self) -> (i64, Option<&Digest>) {
-        (self.at_ms, self.is.as_ref().map(|is| &is.image.manifest))
+        (self.at_ms, self.is.as_ref().map(|uploaded| &uploaded.image.manifest))
     }
 }
 
@@ -43,18 +43,18 @@ impl Uploads {
 
     pub fn catalogue(&self) -> Catalogue {
         Catalogue {
-            images: self.live().map(|(name, is)| (name.clone(), is.image.clone())).collect(),
+            images: self.live().map(|(name, uploaded)| (name.clone(), uploaded.image.clone())).collect(),
             files: BTreeMap::new(),
-            sizes: self.live().flat_map(|(_, is)| is.sizes.clone()).collect(),
+            sizes: self.live().flat_map(|(_, uploaded)| uploaded.sizes.clone()).collect(),
         }
     }
 
     /// The entries of `other` that are newer than those in this list.
     #[must_use]
     pub fn newer_in(&self, other: &Self) -> Self {
-        let later =
-            |(name, theirs): &(&String, &Upload)| self.0.get(*name).is_none_or(|own| theirs.rank() > own.rank());
-        Self(other.0.iter().filter(later).map(|(name, upload)| (name.clone(), upload.clone())).collect())
+        let is_newer =
+            |(name, candidate): &(&String, &Upload)| self.0.get(*name).is_none_or(|own| candidate.rank() > own.rank());
+        Self(other.0.iter().filter(is_newer).map(|(name, upload)| (name.clone(), upload.clone())).collect())
     }
 
     /// The list without old tombstones. Both hosts have applied each deletion, so none is needed for long.
@@ -88,12 +88,14 @@ impl Uploads {
     /// manifests of its platforms that never had a tag.
     #[must_use]
     pub fn without(&self, name: &str, now_ms: i64) -> Self {
-        let Some(gone) = self.0.get(name).and_then(|upload| upload.is.as_ref()) else { return Self::default() };
+        let Some(deleted) = self.0.get(name).and_then(|upload| upload.is.as_ref()) else { return Self::default() };
         let (repository, tag) = Image::split(name);
         let in_repository = self.live().filter(|(other, _)| Image::split(other).0 == repository);
-        let is_deleted = |(other, is): &(&String, &Uploaded)| match (tag, &is.image.manifest) {
+        let is_deleted = |(other, uploaded): &(&String, &Uploaded)| match (tag, &uploaded.image.manifest) {
             (Some(_), _) => *other == name,
-            (None, digest) => *digest == gone.image.manifest || (gone.image.platforms.contains(digest) && !is.tagged),
+            (None, digest) => {
+                *digest == deleted.image.manifest || (deleted.image.platforms.contains(digest) && !uploaded.tagged)
+            }
         };
         self.newer_entries(in_repository.filter(is_deleted).map(|(other, _)| other.clone()), None, now_ms)
     }
@@ -122,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_merge_in_any_order_and_the_last_write_wins_despite_clock_skew() {
+    fn uploads_merge_in_any_order_and_the_last_write_wins_despite_clock_skew() {
         let none = Uploads::default();
         let (first, rival) =
             (none.with("a", Some("x"), &image(1, &[]), 9), none.with("a", Some("x"), &image(2, &[]), 9));

@@ -38,16 +38,15 @@ pub const MOUNT_WATCH_UNIT: &str = "quorate-mount-watch.service";
 /// A host's configuration as a brick, and as a client.
 pub const BRICK_DIR: &str = "/etc/quorate/brick";
 pub const MOUNT_DIR: &str = "/etc/quorate/mount";
-/// In both: the volume as clients see it, a [`Watch`], and the stem of the certificate.
+/// In both: the volume as clients see it, a [`WatcherConfig`], and the stem of the certificate.
 pub const CLIENT: &str = "client.vol";
 pub const WATCH: &str = "watch.json";
 pub const CERTIFICATE: &str = "storage";
-/// In [`BRICK_DIR`]: the volume file of its replica set without a quorum, used to tell the peers that this brick is
-/// new.
+/// In [`BRICK_DIR`]: the volume file of its replica set without a quorum, used to notify the peers of a new brick.
 pub const JOIN: &str = "join.vol";
 /// The mount's source name on its host, after `glusterfs:`.
 pub const SOURCE: &str = "quorate/shared";
-/// In [`MOUNT_DIR`]: the `/etc/hosts` lines with the [`name`] of each brick, and the marker of their block there.
+/// In [`MOUNT_DIR`]: the `/etc/hosts` lines with each [`brick_host_name`], and the marker of their block there.
 pub const NAMES: &str = "hosts";
 pub const NAMES_MARKER: &str = "shared storage";
 
@@ -171,14 +170,14 @@ pub enum Growth {
     Mark { directory: PathBuf },
     /// Records the new sets in a brick's [`PLACE`], so that it is never served without them.
     Place { directory: PathBuf, place: String },
-    /// Unmounts the volume, and creates [`HELD`].
+    /// Unmounts the volume, and creates [`MOUNT_HOLD_FILE`].
     Hold,
     /// Allows the volume to be mounted again.
     Release,
 }
 
 impl Growth {
-    /// As a plan shows it.
+    /// The resource key that a plan shows.
     pub fn key(&self) -> String {
         match self {
             Self::Mark { directory } => format!("brickDirectories:{}", directory.display()),

@@ -7,7 +7,7 @@ use crate::note::Note;
 
 /// The [`Export`] that a host mounts.
 pub const CONFIGURATION: &str = "/etc/quorate/mount/export.json";
-/// Without it version 3 has no locks.
+/// NFS 3 needs this unit for locks.
 pub const STATD: &str = "rpc-statd.service";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,7 +26,7 @@ impl Export {
         self.version == "3"
     }
 
-    /// As `mount` writes it.
+    /// `SERVER:PATH`, as `mount` prints it.
     pub fn source(&self) -> String {
         let Self { server, path, .. } = self;
         if server.contains(':') { format!("[{server}]:{path}") } else { format!("{server}:{path}") }
@@ -48,7 +48,7 @@ pub type ExportCheckResult = Result<ExportFacts, Note>;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ExportFacts {
-    /// The version of NFS that was agreed on.
+    /// The negotiated NFS version.
     pub version: String,
     /// Root is not squashed: it owns the files that it creates, and can change their owner.
     pub root_stays: bool,
@@ -61,9 +61,9 @@ pub struct ExportFacts {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Locks {
-    /// The partner's lock kept this host out.
+    /// The partner's lock blocked this host.
     Exclusive,
-    /// This host had a lock while the partner had the same.
+    /// This host and the partner held the same lock at once.
     Doubled,
     /// The server granted a lock, but there was no partner to contend for it.
     Granted,

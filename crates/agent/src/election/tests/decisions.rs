@@ -6,11 +6,11 @@ fn view(hosts: &str) -> View {
     View { hosts: hosts.chars().map(String::from).collect(), unknown_members: 0 }
 }
 
-fn member(now: u64, view_of: &str, host: &str, epoch: u64, beat: u64) -> MemberState {
+fn member(now: u64, view_hosts: &str, host: &str, epoch: u64, beat: u64) -> MemberState {
     MemberState {
         now: ms(now),
         fitness: Fitness::Synced,
-        view: view(view_of),
+        view: view(view_hosts),
         row: Some(Row { host: host.to_owned(), epoch, beat }),
         paused: false,
         backlog: false,
@@ -34,7 +34,7 @@ fn winner(me: &str, epoch: u64, at: u64) -> Election {
 }
 
 #[test]
-fn the_first_present_host_claims_a_vacant_row_at_once_and_the_others_wait() {
+fn claims_for_a_vacant_row_are_staggered_in_candidate_order() {
     assert_eq!(election("a").step(&member(0, "abc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
     assert_eq!(election("b").step(&member(0, "bc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
     let mut second = election("b");
@@ -48,7 +48,7 @@ fn the_first_present_host_claims_a_vacant_row_at_once_and_the_others_wait() {
 }
 
 #[test]
-fn a_claim_counts_only_after_it_is_acknowledged_and_read_back() {
+fn a_claim_elects_the_writer_only_after_it_is_acknowledged_and_read_back() {
     let mut a = election("a");
     assert!(!a.step(&member(0, "abc", "", 4, 9)).is_writer());
     // The row already names this host, but the acknowledgement has not arrived.
@@ -61,7 +61,7 @@ fn a_claim_counts_only_after_it_is_acknowledged_and_read_back() {
 }
 
 #[test]
-fn a_lost_claim_is_not_a_win() {
+fn a_refused_or_unconfirmed_claim_does_not_elect_the_writer() {
     for outcome in [Outcome::Refused, Outcome::Unknown] {
         let mut a = election("a");
         assert!(a.step(&member(0, "abc", "", 0, 0)).action.is_some());
@@ -86,7 +86,7 @@ fn the_writer_sends_a_heartbeat_every_second_with_at_most_one_in_flight() {
 }
 
 #[test]
-fn the_lease_counts_from_when_the_acknowledged_beat_was_sent() {
+fn the_lease_starts_at_the_send_time_of_the_acknowledged_heartbeat() {
     let mut a = winner("a", 1, 0);
     assert_eq!(a.step(&member(900, "abc", "a", 1, 1)).until, Some(ms(2500)));
     assert!(a.step(&member(1800, "abc", "a", 1, 1)).action.is_some()); // sent at 1800, answered late
@@ -101,23 +101,23 @@ fn the_lease_counts_from_when_the_acknowledged_beat_was_sent() {
 fn an_unfit_writer_loses_its_lease_until_the_next_heartbeat() {
     let mut a = winner("a", 1, 0);
     assert!(a.step(&member(200, "abc", "a", 1, 1)).is_writer());
-    let mut cut = member(400, "a", "a", 1, 1);
-    cut.fitness = Fitness::Unfit;
-    assert_eq!(a.step(&cut), Decision::not_writer(Reason::Unfit));
-    let back = a.step(&member(600, "abc", "a", 1, 1));
-    assert_eq!((back.reason.clone(), back.action), (Reason::Unconfirmed, Some(Action::Beat { epoch: 1 })));
+    let mut partitioned = member(400, "a", "a", 1, 1);
+    partitioned.fitness = Fitness::Unfit;
+    assert_eq!(a.step(&partitioned), Decision::not_writer(Reason::Unfit));
+    let recovered = a.step(&member(600, "abc", "a", 1, 1));
+    assert_eq!((recovered.reason.clone(), recovered.action), (Reason::Unconfirmed, Some(Action::Beat { epoch: 1 })));
 }
 
 #[test]
-fn an_unreadable_row_fails_the_check() {
+fn an_unreadable_election_row_fails_the_health_check() {
     let mut a = winner("a", 1, 0);
-    let mut blind = member(200, "abc", "a", 1, 1);
-    blind.row = None;
-    assert_eq!(a.step(&blind).reason, Reason::NoRow);
+    let mut unreadable = member(200, "abc", "a", 1, 1);
+    unreadable.row = None;
+    assert_eq!(a.step(&unreadable).reason, Reason::NoRow);
 }
 
 #[test]
-fn a_host_that_returns_does_not_take_over() {
+fn there_is_no_failback_to_a_recovered_host() {
     let mut a = election("a");
     for now in (0..20_000).step_by(200) {
         // b is the writer, and sends a heartbeat every second.
@@ -127,7 +127,7 @@ fn a_host_that_returns_does_not_take_over() {
 }
 
 #[test]
-fn a_writer_that_left_the_view_is_replaced_at_once() {
+fn a_writer_that_left_the_galera_view_is_replaced_immediately() {
     let mut b = election("b");
     assert_eq!(b.step(&member(0, "abc", "a", 1, 5)).action, None);
     assert_eq!(b.step(&member(200, "bc", "a", 1, 5)).action, Some(Action::Claim { seen: 1, beat: 5 }));
@@ -136,18 +136,18 @@ fn a_writer_that_left_the_view_is_replaced_at_once() {
 }
 
 #[test]
-fn an_untrusted_view_does_not_depose_the_writer() {
+fn an_untrusted_galera_view_does_not_trigger_a_failover() {
     let mut b = election("b");
-    let mut odd = member(0, "bc", "a", 1, 5);
-    odd.view.unknown_members = 1;
-    assert_eq!(b.step(&odd).reason, Reason::Other("a".into()));
+    let mut untrusted = member(0, "bc", "a", 1, 5);
+    untrusted.view.unknown_members = 1;
+    assert_eq!(b.step(&untrusted).reason, Reason::Other("a".into()));
     assert_eq!(b.step(&member(200, "", "a", 1, 5)).reason, Reason::Other("a".into()));
 }
 
 #[test]
-fn a_silent_writer_in_the_view_is_replaced_after_its_lease() {
+fn an_unresponsive_writer_is_replaced_after_the_heartbeat_timeout() {
     let mut b = election("b");
-    // a itself is before b in the order, and does not count: it is the one to be replaced.
+    // Host a precedes b in the order, but adds no delay because it is the writer being replaced.
     assert_eq!(claims_at(&mut b, 0, 0), Some(4000));
 }
 
@@ -166,17 +166,17 @@ fn claims_at(b: &mut Election, from: u64, stalled_until: u64) -> Option<u64> {
 }
 
 #[test]
-fn a_stalled_member_does_not_claim() {
+fn a_stalled_member_delays_its_claim_by_the_stall_duration() {
     // After its stall, it waits as long again, because the writer may still be applying the same change.
     let claim = claims_at(&mut election("b"), 0, 20_000).unwrap();
     assert!((43_400..=44_400).contains(&claim), "{claim}");
 }
 
 #[test]
-fn a_writer_is_granted_time_while_no_claim_can_replace_it() {
+fn a_member_gives_no_grant_while_its_own_claim_may_still_commit() {
     let mut b = election("b");
     let until = |d: &Decision| d.grant.as_ref().map(|g| u64::try_from(g.until.as_millis()).unwrap());
-    // It may have claimed before it was restarted.
+    // This member may have claimed before its agent restarted.
     assert_eq!(until(&b.step(&member(0, "abc", "a", 1, 5))), None);
     assert_eq!(until(&b.step(&member(200, "abc", "a", 1, 6))), Some(4200));
     assert_eq!(until(&b.step(&member(1000, "abc", "a", 1, 6))), Some(4200));
@@ -188,7 +188,7 @@ fn a_writer_is_granted_time_while_no_claim_can_replace_it() {
 }
 
 #[test]
-fn a_member_grants_again_after_its_server_has_stalled() {
+fn a_member_gives_grants_again_after_recovering_from_a_stall() {
     let mut b = election("b");
     b.step(&member(0, "abc", "a", 1, 5));
     b.step(&member(200, "abc", "a", 1, 6));
@@ -216,33 +216,33 @@ fn a_grant_extends_the_lease_without_a_heartbeat() {
 }
 
 #[test]
-fn flow_control_keeps_the_writer_without_beats_or_grants() {
-    let serves = |mut election: Election, backlog| -> Vec<u64> {
+fn flow_control_extends_the_lease_without_heartbeats_or_grants() {
+    let writer_times = |mut election: Election, backlog| -> Vec<u64> {
         let paused = |now| MemberState { paused: true, backlog, ..member(now, "abc", "a", 1, 1) };
         (0..70_000).step_by(200).filter(|now| election.step(&paused(*now)).is_writer()).collect()
     };
     let between = |from: u64, to| (from..to).step_by(200).collect::<Vec<_>>();
-    assert_eq!(serves(winner("a", 1, 0), false), between(0, 70_000));
-    assert_eq!(serves(election("a"), false), between(2600, 70_000), "a restarted agent regains its role");
-    assert_eq!(serves(winner("a", 1, 0), true), between(0, 2500), "the backlog may contain a claim");
-    assert!(serves(election("b"), false).is_empty());
+    assert_eq!(writer_times(winner("a", 1, 0), false), between(0, 70_000));
+    assert_eq!(writer_times(election("a"), false), between(2600, 70_000), "a restarted agent regains its role");
+    assert_eq!(writer_times(winner("a", 1, 0), true), between(0, 2500), "the backlog may contain a claim");
+    assert!(writer_times(election("b"), false).is_empty());
 }
 
 #[test]
 fn a_gap_between_rounds_restarts_the_heartbeat_timeout() {
     let mut b = election("b");
     assert!(b.step(&member(0, "abc", "a", 1, 5)).action.is_none());
-    // Frozen for ten seconds: the old row is still what this member shows.
+    // After a freeze of ten seconds, this member still has the old row.
     assert_eq!(b.step(&member(10_000, "abc", "a", 1, 5)).reason, Reason::Other("a".into()));
     assert_eq!(b.step(&member(10_900, "abc", "a", 1, 5)).reason, Reason::Other("a".into()));
 }
 
 #[test]
-fn a_donor_stays_the_writer_and_claims_last() {
+fn an_sst_donor_keeps_the_writer_role_but_delays_its_claims() {
     let mut a = winner("a", 1, 0);
-    let mut busy = member(200, "abc", "a", 1, 1);
-    busy.fitness = Fitness::Donor;
-    assert!(a.step(&busy).is_writer());
+    let mut donor = member(200, "abc", "a", 1, 1);
+    donor.fitness = Fitness::Donor;
+    assert!(a.step(&donor).is_writer());
     let mut a = election("a");
     let at = |now| MemberState { fitness: Fitness::Donor, ..member(now, "abc", "", 0, 0) };
     assert_eq!(a.step(&at(0)).action, None);
@@ -251,7 +251,7 @@ fn a_donor_stays_the_writer_and_claims_last() {
 }
 
 #[test]
-fn a_member_whose_rows_may_differ_claims_after_all_others() {
+fn a_member_with_suspect_data_claims_last() {
     let claims = |host, fitness| {
         let mut election = election(host);
         let at = |now| MemberState { fitness, ..member(now, "abc", "", 0, 0) };

@@ -5,13 +5,13 @@ use proptest::prelude::*;
 use super::simulation::{ALTER_DELAYS, ALTER_DURATION, Event, SETTLE, STEP, Simulation};
 
 fn event() -> impl Strategy<Value = Event> {
-    (0..11u8, 0..3usize, 0..4u8).prop_map(|(kind, h, longer)| match kind {
+    (0..11u8, 0..3usize, 0..4u8).prop_map(|(kind, h, delay_index)| match kind {
         0 => Event::Cut(h),
         1 => Event::Heal(h),
         2 => Event::Freeze(h),
         3 => Event::Thaw(h),
         4 => Event::Stall(h),
-        5 => Event::Alter(h, ALTER_DELAYS[usize::from(longer)]),
+        5 => Event::Alter(h, ALTER_DELAYS[usize::from(delay_index)]),
         6 => Event::Leave(h),
         7 => Event::Stay(h),
         8 => Event::Pause,
@@ -26,7 +26,7 @@ proptest! {
     /// Under any faults, an epoch has one winner, and at most one host both passes its check and acknowledges writes.
     /// After the faults end, there is exactly one stable writer.
     #[test]
-    fn there_is_one_writer(events in prop::collection::vec((event(), 0..80u64), 0..25)) {
+    fn random_faults_never_cause_split_brain(events in prop::collection::vec((event(), 0..80u64), 0..25)) {
         let mut simulation = Simulation::new();
         let check = |s: &Simulation| -> Result<(), TestCaseError> {
             let writable: Vec<_> = s.writers().into_iter().filter(|h| s.acknowledges(*h)).collect();
@@ -42,9 +42,9 @@ proptest! {
         }
         let mut won: Vec<_> = simulation.hosts.iter().flat_map(|h| h.won.clone()).collect();
         won.sort_unstable();
-        let all = won.len();
+        let win_count = won.len();
         won.dedup();
-        prop_assert_eq!(won.len(), all, "an epoch was won twice");
+        prop_assert_eq!(won.len(), win_count, "an epoch was won twice");
 
         for h in 0..3 {
             simulation.inject(Event::Heal(h));
@@ -58,20 +58,20 @@ proptest! {
             check(&simulation)?;
         }
         let settled = simulation.writers();
-        prop_assert_eq!(settled.len(), 1, "nobody writes after nine quiet seconds: {:?}", simulation.log.last());
+        prop_assert_eq!(settled.len(), 1, "no writer nine seconds after the last fault: {:?}", simulation.log.last());
         for _ in 0..(5000 / STEP) {
             simulation.step();
-            prop_assert_eq!(simulation.writers(), settled.clone(), "a quiet cluster changed its writer");
+            prop_assert_eq!(simulation.writers(), settled.clone(), "a healthy cluster changed its writer");
         }
     }
 
     /// No member can write during DDL on a large table, so there is no failover and clients stay connected.
     #[test]
-    fn long_ddl_keeps_the_writer(last in 0..3usize, longer in 0..4usize, idle_steps in 60..160u64) {
+    fn long_ddl_does_not_trigger_a_failover(slowest in 0..3usize, delay_index in 0..4usize, idle_steps in 60..160u64) {
         let mut simulation = Simulation::after(idle_steps);
         let writer = simulation.writers();
         prop_assert_eq!(writer.len(), 1);
-        simulation.inject(Event::Alter(last, ALTER_DELAYS[longer]));
+        simulation.inject(Event::Alter(slowest, ALTER_DELAYS[delay_index]));
         for _ in 0..(45_000 / STEP) {
             simulation.step();
             prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
@@ -80,7 +80,7 @@ proptest! {
 
     /// During flow control, no other member could write either.
     #[test]
-    fn a_group_that_is_paused_keeps_its_writer(idle_steps in 60..160u64) {
+    fn a_flow_control_pause_does_not_trigger_a_failover(idle_steps in 60..160u64) {
         let mut simulation = Simulation::after(idle_steps);
         let writer = simulation.writers();
         simulation.inject(Event::Pause);
@@ -121,7 +121,7 @@ proptest! {
         let next = simulation.writers();
         for _ in 0..(6000 / STEP) {
             simulation.step();
-            prop_assert_eq!(simulation.writers(), next.clone(), "it takes nothing back");
+            prop_assert_eq!(simulation.writers(), next.clone(), "there must be no failback");
         }
     }
 
@@ -144,7 +144,7 @@ proptest! {
         prop_assert_eq!(after.len(), 1);
         prop_assert!(simulation.hosts[after[0]].reachable);
         if writer[0] != victim {
-            prop_assert_eq!(&after, &writer, "the writer was not the one who left");
+            prop_assert_eq!(&after, &writer, "the writer was not partitioned");
         }
         prop_assert!(gap <= SETTLE + 1000, "no writer for {gap} ms");
     }

@@ -2,32 +2,29 @@
 
 use super::*;
 
-/// What happens to a simulated host.
+/// A fault or recovery that is injected into the simulation.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Event {
-    /// Cut off from the others.
     Cut(usize),
-    /// The partition ends.
     Heal(usize),
     /// The agent hangs, and its last verdict becomes stale.
     Freeze(usize),
     Thaw(usize),
-    /// The agent restarts, remembering nothing.
+    /// The agent restarts and loses its state.
     Restart(usize),
-    /// Its member applies and acknowledges nothing for seconds, as with a slow disk.
+    /// The member applies and acknowledges nothing for several seconds, as with a slow disk.
     Stall(usize),
-    /// The host must yield the writer role, until `Stay`.
     Leave(usize),
     Stay(usize),
-    /// A member falls behind, and the group waits for it.
+    /// A member falls behind, and the cluster waits for it.
     Pause,
     /// DDL on a large table stalls all members, and this one for the given additional time.
     Alter(usize, u64),
-    /// Its member sends a large write set, which only that member's other writes wait for.
+    /// Only the sending member's other writes wait for the write set.
     Send(usize),
 }
 
-/// A simulated host: its member's view of the group and its agent.
+/// A simulated Galera member and its agent.
 pub(super) struct Host {
     election: Election,
     pub reachable: bool,
@@ -36,9 +33,9 @@ pub(super) struct Host {
     /// When Galera's timers let its member notice a partition, or the end of one.
     settles: u64,
     primary: bool,
-    /// How much of the log its member has applied.
+    /// The number of log entries that the member has applied.
     applied: usize,
-    /// Until when its last verdict passes.
+    /// When the last passing verdict expires.
     passes_until: u64,
     pub won: Vec<u64>,
     in_flight: Option<(Action, u64)>,
@@ -55,7 +52,7 @@ pub(super) struct Host {
 pub(super) const STEP: u64 = 50;
 const ROUND: u64 = 200;
 pub(super) const SETTLE: u64 = 1500;
-/// The group's log is applied elsewhere this much later.
+/// Other members apply a log entry this much later.
 const LAG: u64 = 100;
 const STALE: u64 = 2000;
 /// The duration of DDL on a large table.
@@ -94,7 +91,6 @@ impl Simulation {
         Self { hosts: hosts().iter().map(host).collect(), log: vec![(Row::default(), 0)], now: 0, paused: 0 }
     }
 
-    /// A simulation that has run for `idle_steps` steps without events.
     pub fn after(idle_steps: u64) -> Self {
         let mut simulation = Self::new();
         (0..idle_steps).for_each(|_| simulation.step());
@@ -118,7 +114,7 @@ impl Simulation {
             Event::Stay(h) => self.hosts[h].must_yield = false,
             Event::Restart(h) => {
                 let name = hosts()[h].clone();
-                // Its write may still be done by the server.
+                // The server may still commit the write in flight.
                 self.hosts[h].election = Election::new(name, hosts());
                 self.hosts[h].passes_until = 0;
                 (self.hosts[h].grant, self.hosts[h].granted, self.hosts[h].catch_up_target) = (None, None, None);
@@ -126,23 +122,23 @@ impl Simulation {
             Event::Stall(h) => self.hosts[h].stalled_until = self.hosts[h].stalled_until.max(now + 6000),
             Event::Send(h) => self.hosts[h].sends_until = now + ALTER_DURATION,
             Event::Pause => self.paused = now + ALTER_DURATION,
-            Event::Alter(last, longer) => {
+            Event::Alter(slowest, extra_delay) => {
                 self.hosts
                     .iter_mut()
                     .filter(|h| h.primary)
                     .for_each(|h| h.stalled_until = h.stalled_until.max(now + ALTER_DURATION));
-                self.hosts[last].stalled_until += longer;
+                self.hosts[slowest].stalled_until += extra_delay;
             }
             _ => {}
         }
     }
 
-    /// The view that host `h`'s member has: the old one until the group's timers have run out.
+    /// The Galera view of host `h`. It changes only after Galera's timers have expired.
     fn view(&self, h: usize) -> Vec<String> {
-        let together =
+        let same_partition =
             |o: &usize| self.hosts[*o].reachable == self.hosts[h].reachable && (self.hosts[h].reachable || *o == h);
         let settled = self.now >= self.hosts[h].settles;
-        (0..3).filter(|o| !settled || together(o)).map(|o| hosts()[o].clone()).collect()
+        (0..3).filter(|o| !settled || same_partition(o)).map(|o| hosts()[o].clone()).collect()
     }
 
     pub fn step(&mut self) {
@@ -208,12 +204,12 @@ impl Simulation {
     /// Requests grants from the other members of the view. A partitioned or frozen host does not reply.
     fn request_grants(&mut self, h: usize, epoch: u64) {
         let others = self.view(h).into_iter().filter_map(|name| hosts().iter().position(|n| *n == name));
-        let answer = |o: usize| {
+        let grant_from = |o: usize| {
             let other = &self.hosts[o];
             let grant = other.grant.clone().filter(|_| !other.frozen && other.reachable && self.hosts[h].reachable)?;
             Some(grant).filter(|g| g.host == hosts()[h] && g.epoch == epoch)
         };
-        let all: Option<Vec<_>> = others.filter(|o| *o != h).map(answer).collect();
+        let all: Option<Vec<_>> = others.filter(|o| *o != h).map(grant_from).collect();
         let shortest = all.and_then(|all| all.into_iter().min_by_key(|g| g.until));
         if let Some(grant) = shortest {
             self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(BALANCER_DELAY), ..grant });
@@ -221,8 +217,8 @@ impl Simulation {
     }
 
     fn query_writer(&mut self, h: usize, writer: usize) {
-        let answers = self.hosts[h].reachable && self.hosts[writer].reachable && !self.hosts[writer].frozen;
-        if let Some(grant) = self.hosts[writer].grant.clone().filter(|it| answers && it.host == hosts()[writer]) {
+        let is_reachable = self.hosts[h].reachable && self.hosts[writer].reachable && !self.hosts[writer].frozen;
+        if let Some(grant) = self.hosts[writer].grant.clone().filter(|it| is_reachable && it.host == hosts()[writer]) {
             self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(BALANCER_DELAY), ..grant });
         }
     }

@@ -10,9 +10,9 @@ use wire::Note;
 
 use super::{Platform, find_image, native_helm_platform, path, read_file, read_list, verify};
 
-/// Fails with everything that the platform needs and the bundle lacks. Returns a warning if the chart could not be rendered.
-/// Helm runs in a temporary directory under `within`.
-pub fn check_platform(cluster: &Cluster, bundle: &Bundle, within: &Path) -> Result<Option<Note>, Note> {
+/// Fails with a list of the platform's files and images that the bundle lacks. Returns a warning if the chart could not
+/// be rendered. Helm runs in a temporary directory under `work_dir`.
+pub fn check_platform(cluster: &Cluster, bundle: &Bundle, work_dir: &Path) -> Result<Option<Note>, Note> {
     let Some(platform) = Platform::for_cluster(cluster) else { return Ok(None) };
     let paths = platform.paths(platform.version);
     let mut files = BTreeSet::new();
@@ -25,7 +25,7 @@ pub fn check_platform(cluster: &Cluster, bundle: &Bundle, within: &Path) -> Resu
     }
     files.retain(|path| !bundle.catalogue.files.contains_key(path));
 
-    let rendered = render(platform, bundle, within)?;
+    let rendered = render(platform, bundle, work_dir)?;
     let warning =
         rendered.is_none().then(|| Note::new("bundle-platform-unrendered").with("machine", native_helm_platform()));
     let images = rendered.or(read_list(bundle, &paths.images)?).unwrap_or_default();
@@ -40,7 +40,7 @@ pub fn check_platform(cluster: &Cluster, bundle: &Bundle, within: &Path) -> Resu
 }
 
 /// The values may have changed since the bundle was created, so its own list of images is only a fallback.
-fn render(platform: Platform<'_>, bundle: &Bundle, within: &Path) -> Result<Option<BTreeSet<String>>, Note> {
+fn render(platform: Platform<'_>, bundle: &Bundle, work_dir: &Path) -> Result<Option<BTreeSet<String>>, Note> {
     let helm = read_file(bundle, &path(&platform.helm(&native_helm_platform()).path))?;
     let Some(helm) = helm.filter(|_| platform.install.inputs.is_some()) else { return Ok(None) };
     let (release, name) = (release::preview(platform.cluster)?, platform.paths(platform.version).chart);
@@ -50,10 +50,11 @@ fn render(platform: Platform<'_>, bundle: &Bundle, within: &Path) -> Result<Opti
         let Some(archive) = read_file(bundle, &name)? else { return Ok(None) };
         verify(&release.chart, &name, &archive)?
     };
-    platform.images(&release, &helm, &chart.files, within).map(Some)
+    platform.images(&release, &helm, &chart.files, work_dir).map(Some)
 }
 
-/// A warning if the pair would no longer serve a version of the platform. `removed` are names in its catalogue.
+/// A warning if the bootstrap pair would no longer serve a version of the platform. `removed` are names in its
+/// catalogue.
 pub fn removed_platform_warning(cluster: &Cluster, removed: &[String]) -> Option<Note> {
     let platform = Platform::for_cluster(cluster)?;
     let versions: Vec<_> = platform.versions(removed).iter().map(ToString::to_string).collect();

@@ -20,15 +20,15 @@ use crate::bundles::download::{is_url, redact_url};
 use crate::bundles::upstream;
 
 /// Returns the platform's images, which the caller must add.
-pub fn add(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTreeSet<String>, Note> {
-    let sources = &into.options.recipe.platform;
+pub fn add(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTreeSet<String>, Note> {
+    let sources = &collector.options.recipe.platform;
     if [&sources.chart, &sources.helm_from].into_iter().flatten().any(|source| source.starts_with("http://")) {
         return Err(Note::new("bundle-platform-plain"));
     }
     let (release, paths) = (release::preview(platform.cluster)?, platform.paths(platform.version));
-    let helm = add_helm(into, platform)?;
-    let chart = chart(into, platform, &release)?;
-    let images = platform.images(&release, &helm, &chart.files, &into.work)?;
+    let helm = add_helm(collector, platform)?;
+    let chart = chart(collector, platform, &release)?;
+    let images = platform.images(&release, &helm, &chart.files, &collector.work)?;
     let mut files =
         vec![(paths.images, images.iter().flat_map(|image| [image, "\n"]).collect::<String>().into_bytes())];
     if !platform.has_local_chart() {
@@ -39,83 +39,84 @@ pub fn add(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTreeSet<
     }
     // `apply --from` reads these, so an incremental bundle has them too.
     for (path, bytes) in files {
-        let blob = into.store_blob(&bytes)?;
-        into.register_file(path, blob)?;
+        let blob = collector.store_blob(&bytes)?;
+        collector.register_file(path, blob)?;
     }
     if let Some(warning) = platform.unmirrored_warning(&images).filter(|_| platform.cluster.bootstrap.is_some()) {
-        (into.options.on_warning)(warning);
+        (collector.options.on_warning)(warning);
     }
     Ok(images)
 }
 
 /// Adds Helm for the hosts and for the operators' machines, and returns the archive for this machine.
-fn add_helm(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<Vec<u8>, Note> {
-    let sources = &into.options.recipe.platform;
+fn add_helm(collector: &mut Collector<'_>, platform: Platform<'_>) -> Result<Vec<u8>, Note> {
+    let sources = &collector.options.recipe.platform;
     let from = sources.helm_from.clone().or_else(|| mirror(platform.install.helm_from.as_deref()));
     let from = from.as_deref().unwrap_or(HELM_ORIGIN).trim_end_matches('/');
     let operators: BTreeSet<_> =
         sources.helm_for.iter().map(|it| oci::platform(it)).chain([native_helm_platform()]).collect();
-    let mut own = Vec::new();
-    for machine in &operators | &into.platforms.iter().cloned().collect() {
+    let mut native_archive = Vec::new();
+    for machine in &operators | &collector.platforms.iter().cloned().collect() {
         let asset = platform.helm(&machine);
         let source = format!("{from}/{}", asset.path);
-        let fetched = upstream::fetch_checksums(into, &asset, from).and_then(|(checksums, sum)| {
+        let fetched = upstream::fetch_checksums(collector, &asset, from).and_then(|(checksums, checksum)| {
             let archive = if is_url(from) {
-                into.fetch(&mut |headers| into.client.get(&source, headers), Some(&sum), MAX_BYTES)?
+                collector.fetch(&mut |headers| collector.client.get(&source, headers), Some(&checksum), MAX_BYTES)?
             } else {
-                verify_digest(read(into, &source)?, Some(&sum))?
+                verify_digest(read(collector, &source)?, Some(&checksum))?
             };
             Ok((checksums, archive))
         });
         let (checksums, archive) = fetched.map_err(|why| with_source(&source, why))?;
-        let blob = if operators.contains(&machine) { into.store_blob(&archive) } else { into.add_bytes(&archive) }?;
-        into.register_file(path(&asset.path), blob)?;
-        let blob = into.add_bytes(&checksums)?;
-        into.register_file(path(&asset.checksums), blob)?;
+        let blob =
+            if operators.contains(&machine) { collector.store_blob(&archive) } else { collector.add_bytes(&archive) }?;
+        collector.register_file(path(&asset.path), blob)?;
+        let blob = collector.add_bytes(&checksums)?;
+        collector.register_file(path(&asset.checksums), blob)?;
         if machine == native_helm_platform() {
-            own = archive;
+            native_archive = archive;
         }
     }
-    Ok(own)
+    Ok(native_archive)
 }
 
-fn chart(into: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Result<VerifiedChart, Note> {
+fn chart(collector: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Result<VerifiedChart, Note> {
     let from = |source| Chart { source, ..release.chart.clone() };
-    match into.options.recipe.platform.chart.as_deref() {
+    match collector.options.recipe.platform.chart.as_deref() {
         _ if platform.has_local_chart() => platform.local_chart(release),
         Some(url) if is_url(url) => {
-            // Messages name the source, whose URL may have a password.
+            // Error messages include the source, and its URL may contain a password.
             let public = redact_url(url);
-            download(into, &from(Source::Archive { url: public.clone() }), |it| it.replacen(&public, url, 1))
+            download(collector, &from(Source::Archive { url: public.clone() }), |it| it.replacen(&public, url, 1))
         }
         Some(file) => {
-            let path = into.resolve_path(file);
+            let path = collector.resolve_path(file);
             let note = Note::new("bundle-platform-chart-unreadable").with("path", path.display());
             verify(&release.chart, file, &fs::read(&path).map_err(|error| note.with("error", error))?)
         }
-        None if platform.install.chart.is_some() => download(into, &release.chart, str::to_owned),
-        // The release's own source is the pair.
-        None => download(into, &from(platform.definition.chart(platform.version).source), str::to_owned),
+        None if platform.install.chart.is_some() => download(collector, &release.chart, str::to_owned),
+        // The release points to the bootstrap pair, so use the chart's upstream source.
+        None => download(collector, &from(platform.definition.chart(platform.version).source), str::to_owned),
     }
 }
 
-fn download(into: &Collector<'_>, chart: &Chart, locate: impl Fn(&str) -> String) -> Result<VerifiedChart, Note> {
+fn download(collector: &Collector<'_>, chart: &Chart, locate: impl Fn(&str) -> String) -> Result<VerifiedChart, Note> {
     // The client's own message has advice, which an `io::Error` would lose.
     let failure = RefCell::new(None);
     let open = |url: &str| -> io::Result<Box<dyn Read>> {
-        let fetched = into.fetch(&mut |headers| into.client.get(&locate(url), headers), None, MAX_BYTES);
+        let fetched = collector.fetch(&mut |headers| collector.client.get(&locate(url), headers), None, MAX_BYTES);
         failure.replace(fetched.as_ref().err().map(|why| with_source(url, why.clone())));
         Ok(Box::new(Cursor::new(fetched.map_err(|why| io::Error::other(why.code))?)))
     };
     helm::fetch::fetch(chart, None, &open).map_err(|why| failure.take().unwrap_or(why))
 }
 
-fn read(into: &Collector<'_>, file: &str) -> Result<Vec<u8>, Note> {
-    let path = into.resolve_path(file);
+fn read(collector: &Collector<'_>, file: &str) -> Result<Vec<u8>, Note> {
+    let path = collector.resolve_path(file);
     fs::read(&path).map_err(read_error(&path))
 }
 
-/// Names the download that failed.
+/// Adds the URL of the failed download to an error.
 fn with_source(source: &str, why: Note) -> Note {
     if crate::bundles::is_fatal(&why) || !is_url(source) {
         return why;

@@ -24,7 +24,7 @@ pub(super) use self::previous::keep_previous;
 use crate::bundles::collector::verify_digest;
 use crate::bundles::reference::Reference;
 
-/// For Helm's archive and for a chart.
+/// The size limit of Helm's archive and of a chart.
 const MAX_BYTES: u64 = 128 << 20;
 
 /// The platform that a cluster file installs.
@@ -76,7 +76,7 @@ impl<'c> Platform<'c> {
         Asset::helm(&self.install.helm.to_string(), system, architecture)
     }
 
-    /// Such a chart is sent to the hosts with each release, so no bundle has it.
+    /// A local chart is sent to the hosts with each release, so bundles omit it.
     fn has_local_chart(self) -> bool {
         matches!(self.install.chart, Some(ChartLocation::Local(_)))
     }
@@ -90,7 +90,8 @@ impl<'c> Platform<'c> {
         self.cluster.bootstrap.iter().flat_map(|pair| &pair.mirrors).any(|mirrored| mirrored == registry)
     }
 
-    /// Whether nodes depend on the bundle for this image. They do not if the file names a registry or a mirror for it.
+    /// Whether nodes depend on the bundle for this image. They do not if the cluster file configures a registry or a
+    /// mirror for it.
     fn needs_bundled(self, image: &str) -> bool {
         let (cluster, registry) = (self.cluster, registry_of(image));
         let is_configured = cluster.image_registry(registry).is_some()
@@ -99,7 +100,7 @@ impl<'c> Platform<'c> {
         self.is_mirrored(registry) || !is_configured
     }
 
-    /// Names the registries of these images for which nodes do not ask the pair.
+    /// A warning that lists the registries of these images that the bootstrap pair does not mirror.
     fn unmirrored_warning(self, images: &BTreeSet<String>) -> Option<Note> {
         let registries: BTreeSet<_> = images.iter().map(|image| registry_of(image)).collect();
         let missing: Vec<_> = registries.into_iter().filter(|registry| !self.is_mirrored(registry)).collect();
@@ -117,12 +118,12 @@ fn path(name: &str) -> String {
     format!("{FILES}{FOLDER}/{name}")
 }
 
-/// This machine, as Helm's downloads name it.
+/// This machine's platform in the notation of Helm's downloads.
 fn native_helm_platform() -> String {
     format!("{}/{}", if cfg!(target_os = "macos") { "darwin" } else { "linux" }, Architecture::NATIVE.debian())
 }
 
-/// Verifies an archive as a host does that downloads it from the pair: against the digests that the release pins, if any.
+/// Verifies a chart archive against the digests that the release pins, if any, as a host does after downloading it.
 fn verify(chart: &Chart, name: &str, archive: &[u8]) -> Result<VerifiedChart, Note> {
     let open = |url: &str| -> io::Result<Box<dyn Read>> {
         let bytes = if url == name { archive.to_vec() } else { helm::archive::sha256(archive).into_bytes() };
@@ -139,7 +140,7 @@ fn read_blob(bundle: &Bundle, digest: &Digest) -> Result<Vec<u8>, Note> {
         .ok_or_else(|| Note::new("bundle-damaged").with("names", names()))
 }
 
-/// `None` if the bundle lacks the file, or leaves its content to an earlier bundle.
+/// `None` if the bundle lacks the file, or omits its content because an earlier bundle has it.
 fn read_file(bundle: &Bundle, path: &str) -> Result<Option<Vec<u8>>, Note> {
     let digest = bundle.catalogue.files.get(path).filter(|digest| bundle.contains_blob(digest));
     digest.map(|digest| read_blob(bundle, digest)).transpose()
@@ -149,13 +150,13 @@ fn read_list(bundle: &Bundle, path: &str) -> Result<Option<BTreeSet<String>>, No
     Ok(read_file(bundle, path)?.map(|list| String::from_utf8_lossy(&list).lines().map(str::to_owned).collect()))
 }
 
-/// The entry that the pair serves when a node pulls this image.
+/// The entry that the bootstrap pair serves when a node pulls this image.
 fn find_image<'c>(catalogue: &'c Catalogue, image: &str) -> Option<(&'c String, &'c Image)> {
     let reference = Reference::parse(image).ok()?;
     let repository = reference.place();
     catalogue.images.iter().find(|(name, image)| {
-        let (place, tag) = Image::split(name);
+        let (entry_repository, tag) = Image::split(name);
         let has_digest = |digest| image.manifests().any(|manifest| manifest == digest);
-        place == repository && reference.digest.as_ref().map_or(tag == reference.tag.as_deref(), has_digest)
+        entry_repository == repository && reference.digest.as_ref().map_or(tag == reference.tag.as_deref(), has_digest)
     })
 }

@@ -17,11 +17,11 @@ use wire::platform::Release;
 
 use super::Platform;
 
-fn unpack(archive: &[u8], program: &Path) -> io::Result<()> {
+fn unpack(archive: &[u8], binary: &Path) -> io::Result<()> {
     for entry in tar::Archive::new(GzDecoder::new(archive)).entries()? {
         let mut entry = entry?;
         if entry.header().entry_type().is_file() && entry.path()?.ends_with("helm") {
-            let mut file = File::options().write(true).create_new(true).mode(0o700).open(program)?;
+            let mut file = File::options().write(true).create_new(true).mode(0o700).open(binary)?;
             return io::copy(&mut entry, &mut file).map(drop);
         }
     }
@@ -29,23 +29,23 @@ fn unpack(archive: &[u8], program: &Path) -> io::Result<()> {
 }
 
 impl Platform<'_> {
-    fn template(self, release: &Release, helm: &[u8], chart: &ChartFiles, within: &Path) -> io::Result<Output> {
+    fn template(self, release: &Release, helm: &[u8], chart: &ChartFiles, work_dir: &Path) -> io::Result<Output> {
         // Not in /tmp, which may be mounted with noexec.
-        fs::create_dir_all(within)?;
-        let home = tempfile::tempdir_in(within)?;
-        let (program, directory) = (home.path().join("helm"), home.path().join("chart"));
-        unpack(helm, &program)?;
+        fs::create_dir_all(work_dir)?;
+        let home = tempfile::tempdir_in(work_dir)?;
+        let (binary, directory) = (home.path().join("helm"), home.path().join("chart"));
+        unpack(helm, &binary)?;
         chart.write(&directory)?;
         let profile = self.definition.profile();
         let kubernetes = self.cluster.kubernetes.as_ref().map(model::Kubernetes::version).unwrap_or_default();
-        let mut command = Command::new(program);
+        let mut command = Command::new(binary);
         command.args(["template", profile.release]).arg(directory).args(["--namespace", profile.namespace]);
         command.args(["--values", "-", "--include-crds", "--kube-version", &kubernetes]);
         // The operator's plugins and kubeconfig must not affect the result.
         command.env_clear().env("HOME", home.path());
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
         if let Some(mut input) = child.stdin.take() {
-            // If Helm ends early, its own error is the useful one.
+            // If Helm exits early, its own error is more useful than the broken pipe.
             let _ = input.write_all(release.values.to_string().as_bytes());
         }
         child.wait_with_output()
@@ -57,9 +57,9 @@ impl Platform<'_> {
         release: &Release,
         helm: &[u8],
         chart: &ChartFiles,
-        within: &Path,
+        work_dir: &Path,
     ) -> Result<BTreeSet<String>, Note> {
-        let output = self.template(release, helm, chart, within);
+        let output = self.template(release, helm, chart, work_dir);
         let output = output.map_err(|error| Note::new("bundle-helm-unusable").with("error", error))?;
         if !output.status.success() {
             let mut secrets = Secrets::default();

@@ -27,8 +27,8 @@ pub fn maxscale(cluster: &Cluster) -> Option<Resource> {
     })
 }
 
-/// The vendor's guide gives the installer root (CP-9). This account has and can grant all privileges inside schemas,
-/// but cannot write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global
+/// The vendor's guide gives the installer the root account (CP-9). This account has and can grant all privileges inside
+/// schemas, but cannot write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global
 /// privileges.
 pub fn installer(cluster: &Cluster) -> Option<Resource> {
     let wanted = cluster.platform?.kind == PlatformKind::Cloudpods && placement::prepares_for_installer(cluster);

@@ -3,7 +3,7 @@
 //! Like the members, it saves its view, so the cluster re-forms by itself after a full outage. It can neither bootstrap
 //! a cluster nor be a donor, but it can keep a group alive that all members have left gracefully. A returning member
 //! then exits at once, because Galera takes the protocol version from the present members and an arbitrator alone has
-//! none. A separate unit ends such a group.
+//! none. A separate unit dissolves such a group.
 
 use std::net::SocketAddr;
 
@@ -21,7 +21,7 @@ pub struct Arbitrator;
 declare_component!(Arbitrator, DESCRIPTOR, [FailureModel, Monitoring]);
 
 const UNIT: &str = "quorate-arbitrator.service";
-/// Ends a group in which only the arbitrator remains.
+/// Dissolves a group in which only the arbitrator remains.
 const LONE_ARBITRATOR_UNIT: &str = "quorate-arbitrator-alone";
 /// Stops an arbitrator that has left its group but has not exited.
 const WATCH_UNIT: &str = "quorate-arbitrator-watch.service";
@@ -53,7 +53,7 @@ impl Component for Arbitrator {
     }
 
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
-        let again = |unit: &str| vec![UnitTrigger { unit: unit.to_owned(), effect: UnitEffect::Restart }];
+        let restart = |unit: &str| vec![UnitTrigger { unit: unit.to_owned(), effect: UnitEffect::Restart }];
         let members: Vec<_> = at.cluster.database_members().iter().map(|h| h.address.to_string()).collect();
         let listen = SocketAddr::new(at.host.address, group::GROUP_PORT).to_string();
         let configuration = render(
@@ -68,7 +68,8 @@ impl Component for Arbitrator {
             render(template, context! { account => ACCOUNT, state => STATE_DIRECTORY, unit => UNIT, port })
         };
         let path = |name: &str| format!("/etc/systemd/system/{name}");
-        let (watch, end) = (format!("{LONE_ARBITRATOR_UNIT}.path"), format!("{LONE_ARBITRATOR_UNIT}.service"));
+        let (path_unit, service_unit) =
+            (format!("{LONE_ARBITRATOR_UNIT}.path"), format!("{LONE_ARBITRATOR_UNIT}.service"));
         vec![
             Resource::package("galera-arbitrator-4"),
             Resource::User { name: ACCOUNT.to_owned() },
@@ -78,16 +79,20 @@ impl Component for Arbitrator {
                 (CERTIFICATES, CERTIFICATE),
                 ACCOUNT,
                 format!("{}.{}", at.host.name, at.cluster.name),
-                again(UNIT),
+                restart(UNIT),
             )),
-            plain_file(&format!("{CERTIFICATES}/garbd.cnf"), configuration, again(UNIT)),
-            plain_file(&path(UNIT), unit(include_str!("quorate-arbitrator.service.j2")), again(UNIT)),
-            plain_file(&path(&end), unit(include_str!("quorate-arbitrator-alone.service.j2")), vec![]),
-            plain_file(&path(&watch), unit(include_str!("quorate-arbitrator-alone.path.j2")), again(&watch)),
-            plain_file(&path(WATCH_UNIT), unit(include_str!("quorate-arbitrator-watch.service.j2")), again(WATCH_UNIT)),
+            plain_file(&format!("{CERTIFICATES}/garbd.cnf"), configuration, restart(UNIT)),
+            plain_file(&path(UNIT), unit(include_str!("quorate-arbitrator.service.j2")), restart(UNIT)),
+            plain_file(&path(&service_unit), unit(include_str!("quorate-arbitrator-alone.service.j2")), vec![]),
+            plain_file(&path(&path_unit), unit(include_str!("quorate-arbitrator-alone.path.j2")), restart(&path_unit)),
+            plain_file(
+                &path(WATCH_UNIT),
+                unit(include_str!("quorate-arbitrator-watch.service.j2")),
+                restart(WATCH_UNIT),
+            ),
             Resource::Unit { name: PACKAGED_UNIT.to_owned(), enabled: false, active: false },
             Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
-            Resource::Unit { name: watch, enabled: true, active: true },
+            Resource::Unit { name: path_unit, enabled: true, active: true },
             Resource::Unit { name: WATCH_UNIT.to_owned(), enabled: true, active: true },
         ]
     }

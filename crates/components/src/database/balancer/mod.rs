@@ -61,22 +61,22 @@ impl Component for Balancer {
             .map(|h| context! { name => h.name.as_str(), address => SocketAddr::new(h.address, server::PORT).to_string() })
             .collect();
         let binds = binds(at.cluster, at.host, model::DATABASE);
-        let own: BTreeSet<_> = candidate_endpoints(at.cluster, at.host)
+        let host_binds: BTreeSet<_> = candidate_endpoints(at.cluster, at.host)
             .flat_map(|(endpoint, _)| server::proxy_host_addresses(at.cluster, at.host, &endpoint.ports))
             .map(|address| address.to_string())
             .collect();
         let max_connections = 4096;
-        let of_server = server::max_connections(at.cluster).map(connection_limit);
+        let server_max_connections = server::max_connections(at.cluster).map(connection_limit);
         vec![
             Resource::package("haproxy"),
-            // The agent reads HAProxy's own view over its socket.
+            // The agent reads HAProxy's backend states from its socket.
             Resource::User { name: credentials::AGENT_ACCOUNT.to_owned() },
             plain_file(
                 "/etc/haproxy/haproxy.cfg",
                 render(
                     include_str!("haproxy.cfg.j2"),
                     context! {
-                        servers, binds, own, reads, max_connections, of_server, agent_port => AGENT_PORT, socket => SOCKET,
+                        servers, binds, own => host_binds, reads, max_connections, of_server => server_max_connections, agent_port => AGENT_PORT, socket => SOCKET,
                         backend => model::DATABASE, group => credentials::AGENT_ACCOUNT,
                     },
                 ),
@@ -134,11 +134,11 @@ impl Monitoring for Balancer {
 
 /// HAProxy's connection limit per server. Beyond it, clients queue instead of being refused by the server. The
 /// remaining connections are for the operator and for direct clients.
-fn connection_limit(server: u32) -> u32 {
-    server - (server / 20).max(10).min(server / 2)
+fn connection_limit(server_limit: u32) -> u32 {
+    server_limit - (server_limit / 20).max(10).min(server_limit / 2)
 }
 
-/// The endpoints for which a host's HAProxy answers while it holds their addresses.
+/// The endpoints that a host's HAProxy serves while it holds their addresses.
 fn candidate_endpoints<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c Endpoint, &'c Vip)> {
     cluster.balanced().filter(|(_, vip)| vip.candidates.contains(&host.name))
 }

@@ -28,9 +28,9 @@ pub type Answer = Result<Box<ExternalFacts>, ExternalError>;
 /// The preflight query for a host that uses the external database.
 pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {
     let server = mode::external(cluster)?;
-    let here = External.hosts(cluster).iter().any(|h| h.name == host.name);
+    let runs_here = External.hosts(cluster).iter().any(|h| h.name == host.name);
     let schemas = || cluster.database.iter().flat_map(|d| &d.schemas).map(|s| s.name.clone()).collect();
-    here.then(|| query::external(server, schemas()))
+    runs_here.then(|| query::external(server, schemas()))
 }
 
 /// The password and the CA for the probe, readable by the agent and root.
@@ -49,7 +49,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 impl Component for External {
-    /// The hosts that need it: the control plane's, or all where there is none.
+    /// The control hosts, or all hosts if there are none.
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         if mode::external(cluster).is_none() {
             return vec![];
@@ -81,8 +81,8 @@ impl Monitoring for External {
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let mut own = reports.values().flatten().filter(|report| report.component == ID);
-        let plain = own.any(|report| report.flag(reading::ENCRYPTED) == Some(false));
-        let server = mode::external(cluster).filter(|server| plain && server.tls.is_none());
+        let is_unencrypted = own.any(|report| report.flag(reading::ENCRYPTED) == Some(false));
+        let server = mode::external(cluster).filter(|server| is_unencrypted && server.tls.is_none());
         server
             .map(|server| Note::new("preflight-external-plain").with("database", server.host_port()))
             .into_iter()

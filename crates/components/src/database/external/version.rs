@@ -1,7 +1,7 @@
 //! Identifies a database server by its version strings, and checks it against a platform's documented requirements.
 //!
-//! Sources: Rainbond 5.1's guide for high availability (MySQL 5.6 and 5.7), Rainbond 5.17's (MySQL 5.7 and 8.0),
-//! Rancher 1.6's (MySQL or MariaDB 10.2; its driver is older than MySQL 8.0's way to log in), Cloudpods' (the
+//! Sources: Rainbond 5.1's high availability guide (MySQL 5.6 and 5.7), Rainbond 5.17's (MySQL 5.7 and 8.0), Rancher
+//! 1.6's (MySQL or MariaDB 10.2; its driver is older than MySQL 8.0's authentication plugin), Cloudpods' (the
 //! distribution's MariaDB, on CentOS 7 version 5.5).
 
 use model::{Platform, PlatformKind};
@@ -16,7 +16,7 @@ pub enum Family {
     Lookalike(&'static str),
 }
 
-/// A server's self-reported identity.
+/// The product and version that a server reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Server {
     pub family: Family,
@@ -43,14 +43,14 @@ const LOOKALIKES: [(&str, &str); 5] = [
     ("singlestore", "SingleStore"),
     ("doris", "Doris"),
 ];
-/// MariaDB before 11 prefixes its version with this, because replication clients would take 10 for older than 5.
+/// MariaDB before 11 prefixes its version with this, because replication clients would treat 10 as older than 5.
 const MARIADB_PREFIX: &str = "5.5.5-";
 
 impl Server {
-    /// Reads `@@version` and `@@version_comment`; `None` where the version does not begin with numbers.
+    /// Parses `@@version` and `@@version_comment`; `None` if the version does not begin with numbers.
     pub fn of(version: &str, comment: &str) -> Option<Self> {
-        let words = format!("{version} {comment}").to_ascii_lowercase();
-        let family = match LOOKALIKES.iter().find(|(sign, _)| words.contains(sign)) {
+        let text = format!("{version} {comment}").to_ascii_lowercase();
+        let family = match LOOKALIKES.iter().find(|(marker, _)| text.contains(marker)) {
             Some((_, name)) => Family::Lookalike(name),
             None if version.to_ascii_lowercase().contains("mariadb") => Family::MariaDb,
             None if version.starts_with(MARIADB_PREFIX) || comment.to_ascii_lowercase().contains("mariadb") => {
@@ -70,7 +70,6 @@ impl Server {
     }
 }
 
-/// Whether the platform's documents allow the server.
 pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
     use Family::{Lookalike, MariaDb, MySql};
     use Support::{Allowed, Depends, Refused, Unnamed};
@@ -100,7 +99,7 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
                 _ => Refused("MySQL 5.6, 5.7, 8.0"),
             }
         }
-        // The vendor does not list it, but it has been run.
+        // The vendor does not list it, but it has been tested.
         (_, MariaDb) if platform.is_some_and(Platform::is_rainbond_6) && version == (10, 11) => Allowed,
         (Some(PlatformKind::Rainbond), MariaDb | Lookalike(_)) => {
             Unnamed(if profile == Some((5, 1)) { MYSQL_5_6_OR_5_7 } else { MYSQL_5_7_OR_8_0 })
@@ -155,7 +154,7 @@ mod tests {
     #[test]
     fn each_platform_allows_its_documented_servers() {
         use PlatformKind::{Cloudpods, Kubernetes, Rainbond, Rancher};
-        let of = |platform: Option<(PlatformKind, Option<(u32, u32)>)>, version: &str| {
+        let support_of = |platform: Option<(PlatformKind, Option<(u32, u32)>)>, version: &str| {
             let platform = platform.map(|(kind, version)| Platform { kind, version, patch: None });
             match verdict(platform, Server::of(version, "").unwrap()) {
                 Support::Allowed => "allowed",
@@ -175,7 +174,7 @@ mod tests {
             "11.4.2-MariaDB",
             "8.0.11-TiDB-v7",
         ];
-        let row = |platform| servers.map(|s| of(platform, s)).join(" ");
+        let row = |platform| servers.map(|s| support_of(platform, s)).join(" ");
         let expected = [
             (Some((Rainbond, Some((5, 1)))), "refused allowed allowed refused refused unnamed unnamed unnamed unnamed"),
             (

@@ -22,11 +22,11 @@ pub struct Recovery {
     /// The host for `apply --recover-with`. `None` if that flag is unnecessary, or no host can be recommended.
     pub recover_with: Option<HostName>,
     pub advice: Note,
-    /// What following the advice may lose.
+    /// The risks of following the advice.
     pub risks: Vec<Note>,
 }
 
-/// The last committed write of a member, as far as it can be known without stopping it.
+/// The last committed write of a member, if it is known without stopping the member.
 pub fn seqno(position: &GaleraPosition) -> Option<i64> {
     position.seqno.or(position.start_seqno)
 }
@@ -90,7 +90,7 @@ pub fn recovery(view: ClusterFacts<'_>, unreachable: &BTreeMap<HostName, Note>) 
     Some(Recovery { most_advanced: host.clone(), recover_with: host, advice, risks })
 }
 
-/// `--recover-with` also names the source of an etcd that has lost its quorum. The Galera positions say nothing about that.
+/// `--recover-with` also selects the member from which etcd recovers a lost quorum, regardless of its etcd state.
 fn etcd_risk(cluster: &Cluster, host: &HostName) -> Option<Note> {
     let members = cluster.etcd_members();
     let is_member = members.iter().any(|member| member.name == *host);
@@ -119,35 +119,35 @@ mod tests {
     use super::*;
     use crate::component::Start;
 
-    /// A seqno is a stopped member; `w` in front makes it wait for its peers, `r` run without quorum, and `o` belong to
-    /// another cluster.
-    fn member(word: &str) -> Option<GaleraPosition> {
-        let seqno = word.trim_start_matches(['w', 'r', 'o']).parse().ok();
+    /// Parses a member's state. A bare seqno is a stopped member. Prefixes: `w` waits for its peers, `r` runs without
+    /// quorum, `o` belongs to another cluster.
+    fn member(spec: &str) -> Option<GaleraPosition> {
+        let seqno = spec.trim_start_matches(['w', 'r', 'o']).parse().ok();
         let stopped = GaleraPosition { formed: true, uuid: Some("u".into()), seqno, ..GaleraPosition::default() };
-        Some(match word {
+        Some(match spec {
             "absent" | "refuses" => return None,
             "empty" => GaleraPosition::default(),
             "discarded" => GaleraPosition { given_up: true, uuid: None, ..stopped },
             "primary" => GaleraPosition { running: true, unit_active: true, primary: true, ..stopped },
-            _ if word.starts_with('w') => {
+            _ if spec.starts_with('w') => {
                 GaleraPosition { unit_active: true, seqno: None, start_seqno: seqno, waiting_ms: u64::MAX, ..stopped }
             }
-            _ if word.starts_with('r') => GaleraPosition { running: true, unit_active: true, ..stopped },
-            _ if word.starts_with('o') => GaleraPosition { uuid: Some("v".into()), ..stopped },
+            _ if spec.starts_with('r') => GaleraPosition { running: true, unit_active: true, ..stopped },
+            _ if spec.starts_with('o') => GaleraPosition { uuid: Some("v".into()), ..stopped },
             _ => stopped,
         })
     }
 
     fn facts(cluster: &model::Cluster, members: &str) -> BTreeMap<HostName, Facts> {
-        let of = |(host, word): (&Host, &str)| {
-            let answers = [(FactQuery::Galera.key(), Fact::Galera(member(word)?))].into();
+        let host_facts = |(host, spec): (&Host, &str)| {
+            let answers = [(FactQuery::Galera.key(), Fact::Galera(member(spec)?))].into();
             Some((host.name.clone(), Facts { answers, came_up: vec![UNIT.to_owned()], ..Facts::default() }))
         };
-        cluster.hosts.iter().zip(members.split(' ')).filter_map(of).collect()
+        cluster.hosts.iter().zip(members.split(' ')).filter_map(host_facts).collect()
     }
 
     #[test]
-    fn the_advice_names_the_most_advanced_member_and_every_risk() {
+    fn recovery_advice_selects_the_most_advanced_member_and_lists_risks() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         for (members, expected) in [
             ("5 primary absent", ""),
@@ -173,7 +173,7 @@ mod tests {
             ("absent absent absent", "advice-none; risk-unreachable hosts=node1, node2, node3"),
         ] {
             let facts = facts(&cluster, members);
-            let reason = |(host, word): (&Host, &str)| match word {
+            let reason = |(host, spec): (&Host, &str)| match spec {
                 "absent" => Some((host.name.clone(), Note::new(code::HOST_UNREACHABLE))),
                 "refuses" => Some((host.name.clone(), Note::new(code::HOST_REFUSES))),
                 _ => None,
@@ -185,13 +185,13 @@ mod tests {
             assert_eq!(forced, expected.starts_with("advice-recover-with"), "{members}");
             let notes = recovery.iter().flat_map(|it| std::iter::once(&it.advice).chain(&it.risks));
             let notes = notes.filter(|note| !note.code.starts_with("galera-risk-etcd"));
-            let said = notes.map(Note::to_string).collect::<Vec<_>>().join("; ");
-            assert_eq!(said.replace("galera-", ""), expected, "{members}");
+            let actual = notes.map(Note::to_string).collect::<Vec<_>>().join("; ");
+            assert_eq!(actual.replace("galera-", ""), expected, "{members}");
         }
     }
 
     #[test]
-    fn a_forced_recovery_states_its_effect_on_etcd() {
+    fn a_forced_recovery_reports_the_risk_to_etcd() {
         let mut cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         cluster.hosts[0].roles.retain(|role| !matches!(role, model::Role::Control | model::Role::Etcd));
         for (members, expected) in [
@@ -209,10 +209,10 @@ mod tests {
     #[test]
     fn following_the_advice_bootstraps_from_the_advised_host() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let words = ["5", "7", "r5", "r7", "r?", "w5", "w7", "w?", "o9", "?", "empty", "discarded", "absent"];
+        let specs = ["5", "7", "r5", "r7", "r?", "w5", "w7", "w?", "o9", "?", "empty", "discarded", "absent"];
         let mut followed = 0;
-        for index in 0..words.len().pow(3) {
-            let mut states = [0, 1, 2].map(|place| words[index / words.len().pow(place) % words.len()]);
+        for index in 0..specs.len().pow(3) {
+            let mut states = [0, 1, 2].map(|digit| specs[index / specs.len().pow(digit) % specs.len()]);
             let members = states.join(" ");
             let view = ClusterFacts { cluster: &cluster, facts: &facts(&cluster, &members), recover_with: None };
             let Recovery { most_advanced, recover_with, advice, risks } = recovery(view, &BTreeMap::new()).unwrap();
@@ -220,7 +220,8 @@ mod tests {
             let may_lose_writes = risks.iter().any(|risk| risk.code != "galera-risk-partition");
             assert_eq!(recover_with.is_some(), may_lose_writes, "{members}");
 
-            // The operator stops the members that the advice names, and the first pass of `apply` those that it clears.
+            // The operator stops the members listed in the advice. The first pass of `apply` stops those with
+            // `Start::Clear`.
             let mut stop = |stops: &dyn Fn(&HostName) -> bool| {
                 for (_, state) in cluster.hosts.iter().zip(&mut states).filter(|(host, _)| stops(&host.name)) {
                     *state = state.trim_start_matches(['r', 'w']);

@@ -4,22 +4,21 @@ use model::{Cluster, Host};
 
 use crate::database::{mode, server};
 
-/// The group communication port.
 pub const GROUP_PORT: u16 = 4567;
 
 /// The note of a Galera member whose primary component has fewer members than the cluster file.
 pub const REDUCED_GROUP: &str = "galera-cluster-small";
 
-/// If a member that hears only one peer accuses the other, that peer evicts both, and the quorum is lost. Behind an MTU black
-/// hole, a member must therefore lose its direct and its relayed connection before it suspects anyone. That takes up to
-/// twice `peer_timeout` plus 1.5 s. The keepalive period suits members of earlier releases, which suspect a peer after 1 s.
+/// If a member that reaches only one peer suspects the other, the reachable peer evicts both, and the quorum is lost.
+/// Behind an MTU black hole, a member must therefore lose its direct and its relayed connection before it suspects a
+/// peer. That takes up to twice `peer_timeout` plus 1.5 s. The keepalive period suits members of earlier releases,
+/// which suspect a peer after 1 s.
 pub(crate) const TIMING_OPTIONS: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_period=PT0.1S;evs.suspect_timeout=PT4S;\
     evs.inactive_timeout=PT10S;evs.install_timeout=PT7S;evs.join_retrans_period=PT0.2S;gmcast.peer_timeout=PT1S;\
     gmcast.time_wait=PT1S;pc.announce_timeout=PT1S";
-/// Identifies the configuration of those releases.
+/// Identifies an option file written by an earlier release with the 1 s suspect timeout.
 pub(super) const FORMER_TIMEOUT: &str = "evs.suspect_timeout=PT1S;";
 
-/// The name of a member's option file.
 const SETTINGS: &str = "90-quorate-galera.cnf";
 /// The environment file with options for the unit's next start. `BOOTSTRAP_OPTION` in it requests a bootstrap.
 pub const FLAG: &str = "/run/quorate/galera-bootstrap.env";

@@ -40,7 +40,7 @@ fn members<'a>(view: ClusterFacts<'a>) -> Vec<&'a Host> {
     mode::galera_members(view.cluster)
 }
 
-/// Decides for every reached member how it starts.
+/// Decides how each reachable member starts.
 pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let members = members(view);
     let absent = view.absent(&members);
@@ -51,12 +51,13 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let starts = if reached.iter().any(|(_, p)| p.primary) {
         join(view, &reached)
     } else if let Some(leader) = view.recover_with {
-        let furthest = most_advanced(leader, &reached);
-        remarks.push(Note::new("plan-galera-recovers").with("host", furthest));
+        let most_advanced_host = most_advanced(leader, &reached);
+        remarks.push(Note::new("plan-galera-recovers").with("host", most_advanced_host));
         remarks.extend(
-            (furthest != leader).then(|| Note::new("plan-galera-ahead").with("host", furthest).with("named", leader)),
+            (most_advanced_host != leader)
+                .then(|| Note::new("plan-galera-ahead").with("host", most_advanced_host).with("named", leader)),
         );
-        recover_with(furthest, &reached)
+        recover_with(most_advanced_host, &reached)
     } else if !absent.is_empty() {
         let names: Vec<_> = absent.iter().map(|h| h.name.as_str()).collect();
         same_start_for_all(
@@ -68,8 +69,8 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
             Some(host) => {
                 remarks.push(Note::new("plan-galera-grows").with("host", &host));
                 // Stopping the unit deletes the start flag, so stop it first.
-                let ended = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
-                join_in_order(&host, vec![ended, bootstrap_flag()], &reached)
+                let stop_unit = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
+                join_in_order(&host, vec![stop_unit, bootstrap_flag()], &reached)
             }
             None => seed_all(&members, &reached),
         }
@@ -86,13 +87,13 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
 /// A member that joins a serving cluster may need a full state transfer. Members that only wait for each other copy
 /// nothing: they connect quickly or are stuck.
 pub fn start_timeout_s(view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
-    let follows = match start {
+    let joins_later = match start {
         Start::With { after, .. } => !after.is_empty(),
         Start::Plain => false,
         _ => return None,
     };
     let serves = |h: &&Host| h.name != *host && position(view, &h.name).is_some_and(|p| p.primary);
-    Some(if follows || members(view).iter().any(serves) { COPY_TIMEOUT_S } else { FORM_TIMEOUT_S })
+    Some(if joins_later || members(view).iter().any(serves) { COPY_TIMEOUT_S } else { FORM_TIMEOUT_S })
 }
 
 pub(super) type ReachableMembers<'a> = [(&'a Host, &'a GaleraPosition)];
@@ -117,15 +118,15 @@ fn foreign_data_refusal((host, position): &(&Host, &GaleraPosition)) -> Option<N
 fn join(view: ClusterFacts<'_>, reached: &ReachableMembers<'_>) -> Starts {
     // An interrupted state transfer looks like foreign data, but can only be on a host configured as a member.
     let settings = format!("file:{}", settings_path());
-    let ours = |host: &Host| view.facts.get(&host.name).is_some_and(|f| f.owned.contains(&settings));
+    let is_configured = |host: &Host| view.facts.get(&host.name).is_some_and(|f| f.owned.contains(&settings));
     // New members join one at a time: each votes before it has data, and aborts if its state transfer stalls.
-    let mut coming: Vec<HostName> = vec![];
+    let mut joining: Vec<HostName> = vec![];
     let mut start = |member: &(&Host, &GaleraPosition)| match foreign_data_refusal(member) {
-        Some(note) if !ours(member.0) => Start::Refused(note),
+        Some(note) if !is_configured(member.0) => Start::Refused(note),
         _ if member.1.formed || member.1.primary => Start::Plain,
         _ => {
-            let after = coming.clone();
-            coming.push(member.0.name.clone());
+            let after = joining.clone();
+            joining.push(member.0.name.clone());
             if after.is_empty() { Start::Plain } else { Start::With { flags: vec![], after } }
         }
     };
@@ -169,11 +170,12 @@ fn restart_stuck(reached: &ReachableMembers<'_>) -> Starts {
         .collect()
 }
 
-/// `--recover-with` only writes off lost members: a reachable member that is ahead of the named one is preferred.
+/// `--recover-with` only abandons the unreachable members: a reachable member that is ahead of the named one is
+/// preferred.
 fn most_advanced<'a>(named: &'a HostName, reached: &ReachableMembers<'a>) -> &'a HostName {
-    let fit = || reached.iter().filter(|(_, p)| can_bootstrap(p) && p.seqno.is_some());
-    let Some((_, own)) = fit().find(|(host, _)| host.name == *named) else { return named };
-    let ahead = fit().filter(|(_, p)| p.uuid == own.uuid && p.seqno > own.seqno);
+    let eligible = || reached.iter().filter(|(_, p)| can_bootstrap(p) && p.seqno.is_some());
+    let Some((_, own)) = eligible().find(|(host, _)| host.name == *named) else { return named };
+    let ahead = eligible().filter(|(_, p)| p.uuid == own.uuid && p.seqno > own.seqno);
     ahead.max_by_key(|(_, p)| p.seqno).map_or(named, |(host, _)| &host.name)
 }
 
@@ -246,10 +248,10 @@ pub fn account_host(view: ClusterFacts<'_>) -> Option<HostName> {
         return Some(host.name.clone());
     }
     let starts = decide(view).starts;
-    let leads = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
+    let bootstraps = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
     members
         .iter()
-        .find(|h| starts.get(&h.name).is_some_and(leads))
+        .find(|h| starts.get(&h.name).is_some_and(bootstraps))
         .or_else(|| members.iter().find(|h| starts.get(&h.name) == Some(&Start::Plain)))
         .map(|h| h.name.clone())
 }

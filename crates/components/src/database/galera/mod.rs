@@ -38,7 +38,7 @@ pub const UNREPLICATED_TABLES: Tables =
     Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
 /// Holds replaced data, inside the data directory. A state transfer does not delete names with this suffix.
 pub const PRESERVED: &str = ".quorate-old.sst";
-/// Within [`PRESERVED`]: hard links to the data, until it is known whether a state transfer has replaced it.
+/// Within [`PRESERVED_DATA_DIR`]: hard links to the data, until it is known whether a state transfer has replaced it.
 pub const PENDING: &str = "pending";
 /// Marks a member that lost an inconsistency vote, and holds whether it was the writer. A state transfer deletes it.
 pub const EVICTED: &str = "quorate-evicted";
@@ -80,7 +80,7 @@ impl Component for Galera {
     fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
         let Some(settings) = mode::galera(at.cluster) else { return vec![] };
         let restart = || vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
-        let votes: Vec<_> = group::voters(at.cluster).iter().map(|h| h.address.to_string()).collect();
+        let voters: Vec<_> = group::voters(at.cluster).iter().map(|h| h.address.to_string()).collect();
         let name = group::node_name(at.host.name.as_str(), self.hosts(at.cluster).iter().map(|h| h.name.as_str()));
         let mut resources = packages();
         resources.push(directory(CERTIFICATES, "root", "mysql", 0o755));
@@ -91,7 +91,7 @@ impl Component for Galera {
                 include_str!("90-quorate-galera.cnf.j2"),
                 context! {
                     cluster => at.cluster.name.as_str(), name, preserved => PRESERVED,
-                    address => at.host.address.to_string(), port => PORT, votes => votes.join(","),
+                    address => at.host.address.to_string(), port => PORT, votes => voters.join(","),
                     certificates => CERTIFICATES, buffer_pool => settings.buffer_pool_mib,
                     gcache => settings.gcache_mib, max_connections => settings.max_connections,
                     extra_port => model::REPLICATION_PORT, reserved => server::RESERVED_CONNECTIONS,
@@ -196,9 +196,9 @@ impl FailureModel for Galera {
         if members.is_empty() {
             return vec![];
         }
-        let mut of: Vec<Rule> = members.iter().map(|h| Rule::up(ID, &h.name)).collect();
-        of.extend(cluster.arbitrator().map(|h| Rule::up(ids::ARBITRATOR, &h.name)));
-        let quorum = Rule::Quorum { recounts: true, of };
+        let mut voters: Vec<Rule> = members.iter().map(|h| Rule::up(ID, &h.name)).collect();
+        voters.extend(cluster.arbitrator().map(|h| Rule::up(ids::ARBITRATOR, &h.name)));
+        let quorum = Rule::Quorum { recounts: true, of: voters };
         // Without the agents, MaxScale chooses any member in the quorum.
         if mode::uses_maxscale(cluster) {
             return vec![(Capability::Database, quorum)];
@@ -221,8 +221,8 @@ impl Monitoring for Galera {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let _ = host;
         let member = probe(ID, MEMBER, ProbeKind::Galera { members: group::voters(cluster).len() });
-        let left = [capacity::disk(ID, DATA), capacity::connections(ID)];
-        std::iter::once(member).chain(left).chain(server::content_probes(ID, cluster)).collect()
+        let capacity_probes = [capacity::disk(ID, DATA), capacity::connections(ID)];
+        std::iter::once(member).chain(capacity_probes).chain(server::content_probes(ID, cluster)).collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {

@@ -35,9 +35,9 @@ pub fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>
 fn foreign_members(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let Some((host, report)) = seen.first() else { return vec![] };
     let all = report.text(reading::GALERA_ADDRESSES).into_iter().flat_map(|all| all.split(','));
-    let addresses = all.filter_map(|one| Some(one.parse::<SocketAddr>().ok()?.ip()));
-    let strange = addresses.filter(|address| members.iter().all(|member| member.address != *address));
-    strange
+    let addresses = all.filter_map(|entry| Some(entry.parse::<SocketAddr>().ok()?.ip()));
+    let unknown = addresses.filter(|address| members.iter().all(|member| member.address != *address));
+    unknown
         .map(|address| ((*host).clone(), Note::new(wire::FOREIGN_MEMBER_AT_ADDRESS).with("address", address)))
         .collect()
 }
@@ -60,9 +60,9 @@ fn check_single_group(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let uuids = groups.keys().map(|(uuid, _)| uuid).collect::<std::collections::BTreeSet<_>>().len();
     // Same cluster but different views: a member has missed the last change, or there are two components.
     let note = if uuids > 1 { Note::new("galera-other-cluster") } else { Note::new("galera-other-view") };
-    let apart = groups.values().filter(|hosts| **hosts != largest).flatten();
+    let outliers = groups.values().filter(|hosts| **hosts != largest).flatten();
     let names: Vec<_> = largest.iter().map(|h| h.as_str()).collect();
-    apart.map(|host| ((*host).clone(), note.clone().with("others", names.join(", ")))).collect()
+    outliers.map(|host| ((*host).clone(), note.clone().with("others", names.join(", ")))).collect()
 }
 
 fn check_heartbeats(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
@@ -80,28 +80,28 @@ fn check_heartbeats(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
 /// writers for one member. A queue of 100 write sets exceeds the provider's limit of 16 (`gcs.fc_limit`), which applies
 /// to every member except a joiner. A rate needs two samples in its window, and Prometheus scrapes once a minute.
 pub fn alert_rules(votes: usize, members: usize) -> Vec<AlertRule> {
-    let watch = |name, hold_s, expression: String| AlertRule { name, expression, hold_s, critical: false };
+    let warning = |name, hold_s, expression: String| AlertRule { name, expression, hold_s, critical: false };
     let own = vec![
-        watch("size", 60, format!("quorate_galera_cluster_size != {votes}")),
-        watch("not-primary", 15, "quorate_galera_primary == 0".to_owned()),
-        watch("inconsistent", 5, "quorate_galera_inconsistent == 1".to_owned()),
-        watch("diverged", 5, "quorate_galera_diverged == 1".to_owned()),
-        watch("unsafe", 60, "quorate_galera_unsafe == 1".to_owned()),
-        watch("not-ready", 15, "quorate_galera_ready == 0".to_owned()),
-        watch("not-synced", 60, "quorate_galera_local_state != 4".to_owned()),
-        watch("several-clusters", 5, "count(count by (uuid) (quorate_galera_group)) > 1".to_owned()),
-        watch(
+        warning("size", 60, format!("quorate_galera_cluster_size != {votes}")),
+        warning("not-primary", 15, "quorate_galera_primary == 0".to_owned()),
+        warning("inconsistent", 5, "quorate_galera_inconsistent == 1".to_owned()),
+        warning("diverged", 5, "quorate_galera_diverged == 1".to_owned()),
+        warning("unsafe", 60, "quorate_galera_unsafe == 1".to_owned()),
+        warning("not-ready", 15, "quorate_galera_ready == 0".to_owned()),
+        warning("not-synced", 60, "quorate_galera_local_state != 4".to_owned()),
+        warning("several-clusters", 5, "count(count by (uuid) (quorate_galera_group)) > 1".to_owned()),
+        warning(
             "several-views",
             15,
             "max(quorate_galera_conf_id and quorate_galera_primary == 1) \
              != min(quorate_galera_conf_id and quorate_galera_primary == 1)"
                 .to_owned(),
         ),
-        watch("paused", 60, "rate(quorate_galera_flow_control_paused_nanoseconds_total[5m]) / 1e9 > 0.1".to_owned()),
-        watch("receive-queue", 60, "quorate_galera_receive_queue > 100".to_owned()),
-        watch("canary", 15, "quorate_canary_age_milliseconds > 10000".to_owned()),
+        warning("paused", 60, "rate(quorate_galera_flow_control_paused_nanoseconds_total[5m]) / 1e9 > 0.1".to_owned()),
+        warning("receive-queue", 60, "quorate_galera_receive_queue > 100".to_owned()),
+        warning("canary", 15, "quorate_canary_age_milliseconds > 10000".to_owned()),
         // A missing metric fires no other alert, so require a canary from every member.
-        watch("unwatched", 30, format!("(count(quorate_canary_age_milliseconds) or vector(0)) < {members}")),
+        warning("unwatched", 30, format!("(count(quorate_canary_age_milliseconds) or vector(0)) < {members}")),
     ];
     [own, capacity::disk_alerts(ids::GALERA), capacity::connection_alerts()].concat()
 }
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn members_must_be_of_one_group() {
+    fn a_member_with_another_cluster_uuid_or_view_is_reported() {
         assert!(notes([("u", "3", "9"), ("u", "3", "9"), ("u", "3", "9")]).is_empty());
         assert_eq!(
             notes([("u", "3", "9"), ("v", "3", "9"), ("u", "3", "9")]),
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn the_writers_heartbeat_must_reach_every_member() {
+    fn a_member_that_lags_behind_the_writer_heartbeat_is_reported() {
         assert!(notes([("u", "3", "105"), ("u", "3", "100"), ("u", "3", "104")]).is_empty());
         assert_eq!(
             notes([("u", "3", "105"), ("u", "3", "99"), ("u", "3", "")]),
@@ -152,16 +152,20 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_member_is_left_out_of_the_comparison() {
+    fn a_failed_member_is_excluded_from_cross_member_checks() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let hosts: Vec<&Host> = cluster.hosts.iter().collect();
         let mut reports: BTreeMap<_, _> = hosts.iter().map(|h| (h.name.clone(), report("u", "3", "9"))).collect();
-        let of_host = reports.get_mut(&HostName::from("node2")).unwrap();
+        let host_reports = reports.get_mut(&HostName::from("node2")).unwrap();
         // The disk probe still passes, and has no group readings.
-        of_host.push(ProbeReport { name: "disk".to_owned(), readings: BTreeMap::new(), ..of_host[0].clone() });
-        let ill = &mut of_host[0];
-        ill.ok = false;
-        ill.readings.insert("uuid".to_owned(), "v".to_owned());
+        host_reports.push(ProbeReport {
+            name: "disk".to_owned(),
+            readings: BTreeMap::new(),
+            ..host_reports[0].clone()
+        });
+        let failed = &mut host_reports[0];
+        failed.ok = false;
+        failed.readings.insert("uuid".to_owned(), "v".to_owned());
         assert!(compare(&hosts, &reports).is_empty());
     }
 }

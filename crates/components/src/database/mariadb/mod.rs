@@ -1,4 +1,4 @@
-//! MariaDB on a single host: for trials, and for clusters that accept a database without failure tolerance.
+//! MariaDB on a single host: for evaluation, and for clusters that accept a database without failure tolerance.
 
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
@@ -95,8 +95,8 @@ impl Preflight for Mariadb {
 
     /// Also applies to Galera and replication, which store their data the same way.
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        let (was, now) = (&before.database.as_ref()?.settings, &after.database.as_ref()?.settings);
-        let changed = server::STORAGE_FORMAT_SETTINGS.into_iter().find(|name| was.get(*name) != now.get(*name))?;
+        let (old, new) = (&before.database.as_ref()?.settings, &after.database.as_ref()?.settings);
+        let changed = server::STORAGE_FORMAT_SETTINGS.into_iter().find(|name| old.get(*name) != new.get(*name))?;
         Some(Note::new("preflight-setting-fixed").with("setting", changed))
     }
 }
@@ -104,13 +104,13 @@ impl Preflight for Mariadb {
 impl Membership for Mariadb {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         // A member's data cannot become a single server's: the other members would continue without it.
-        let of_group = |host: &HostName| {
+        let has_cluster_data = |host: &HostName| {
             view.fact(host, &query::galera()).is_some_and(|position| position.formed)
                 || view.fact(host, &query::replication()).is_some_and(|facts| facts.data)
         };
         let refused = |host: &&Host| {
             let note = || Note::new("mariadb-data-of-group").with("host", &host.name);
-            of_group(&host.name).then(|| (host.name.clone(), Start::Refused(note())))
+            has_cluster_data(&host.name).then(|| (host.name.clone(), Start::Refused(note())))
         };
         let hosts = self.hosts(view.cluster);
         let starts = hosts.iter().filter_map(refused).collect();
@@ -138,8 +138,8 @@ impl FailureModel for Mariadb {
 impl Monitoring for Mariadb {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let server = Probe { component: ID.to_owned(), name: "server".to_owned(), kind: ProbeKind::Mariadb };
-        let left = [capacity::disk(ID, server::DATA), capacity::connections(ID)];
-        std::iter::once(server).chain(left).chain(server::content_probes(ID, cluster)).collect()
+        let capacity_probes = [capacity::disk(ID, server::DATA), capacity::connections(ID)];
+        std::iter::once(server).chain(capacity_probes).chain(server::content_probes(ID, cluster)).collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {

@@ -29,21 +29,21 @@ const ADMIN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8989)
 /// The password of MaxScale's administrator, which is also that of its database account.
 const PASSWORD_FILE: &str = "/etc/quorate/maxscale.password";
 const SESSION_FILE: &str = "/etc/maxscale-session.sql";
-/// Members apply writes asynchronously, so a client that reads from another member could miss its own write. MaxScale runs
-/// every line as a statement, which rules out a comment.
+/// Members apply writes asynchronously, so a client that reads from another member could miss its own write. MaxScale
+/// runs every line as a statement, so the file cannot contain a comment.
 const SESSION_SQL: &str = "SET SESSION wsrep_sync_wait = 1\n";
 
-/// Where an instance listens. Behind a virtual IP it also listens on its host's address, which the other agents probe: a
-/// holder yields the address only to a candidate that they reach.
+/// An instance's listen addresses. Behind a virtual IP it also listens on its host's address, which the other agents
+/// probe: the virtual IP moves only to a candidate that they can reach.
 fn binds(cluster: &Cluster, host: &Host, endpoint: &Endpoint) -> Vec<SocketAddr> {
-    let at = |address: IpAddr| endpoint.ports.iter().map(move |port| SocketAddr::new(address, *port));
-    let EndpointKind::Vip(vip) = &endpoint.kind else { return at(host.address).collect() };
-    at(vip.address).chain(server::proxy_host_addresses(cluster, host, &endpoint.ports)).collect()
+    let sockets = |address: IpAddr| endpoint.ports.iter().map(move |port| SocketAddr::new(address, *port));
+    let EndpointKind::Vip(vip) = &endpoint.kind else { return sockets(host.address).collect() };
+    sockets(vip.address).chain(server::proxy_host_addresses(cluster, host, &endpoint.ports)).collect()
 }
 
 fn members(cluster: &Cluster) -> Vec<MaxscaleMember> {
     let member = |(host, priority): (&Host, u64)| MaxscaleMember {
-        // A host's name alone could be that of another section.
+        // A host's name alone could collide with another section of the configuration.
         server: format!("member-{}", host.name),
         agent: SocketAddr::new(host.address, AGENT_PORT),
         priority,
@@ -58,7 +58,7 @@ pub(crate) fn settings(cluster: &Cluster, host: &Host) -> Option<MaxscaleSetting
     Maxscale.hosts(cluster).iter().any(|h| h.name == host.name).then(settings)
 }
 
-/// Readable by the agent and root.
+/// The password file, readable by the agent and root.
 pub(crate) fn password_file(cluster: &Cluster, host: &Host) -> Option<Resource> {
     settings(cluster, host).map(|_| secret_resource(PASSWORD_FILE, AGENT_ACCOUNT, 0o640, ACCOUNT, vec![], vec![]))
 }
@@ -170,7 +170,7 @@ impl Monitoring for Maxscale {
         probes
     }
 
-    /// Its database account may not exist yet.
+    /// Checks only the unit, because MaxScale's database account may not exist yet.
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![liveness_probe()]
     }

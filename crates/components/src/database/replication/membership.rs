@@ -1,7 +1,7 @@
 //! Decides whether and where a replicated database is bootstrapped.
 //!
-//! The agents choose the primary of an existing database, using the record in etcd. This module adds what they cannot
-//! know: that every database host was checked, and none has data that a bootstrap would replace.
+//! The agents choose the primary of an existing database, using the record in etcd. This module adds the knowledge that
+//! they lack: that every database host was checked, and none has data that a bootstrap would replace.
 
 use model::HostName;
 use wire::database::replication::{BOOTSTRAP_FLAG, MemberState};
@@ -21,7 +21,6 @@ pub(crate) fn foreign_schemas(facts: &ReplicaFacts) -> Option<Vec<String>> {
     (!facts.data && !facts.foreign_schemas.is_empty()).then(|| facts.foreign_schemas.clone())
 }
 
-/// The refusal for a host with foreign data.
 fn foreign_data_refusal(host: &HostName, schemas: &[String]) -> Start {
     Start::Refused(Note::new("replication-foreign-data").with("hosts", host).with("schemas", schemas.join(", ")))
 }
@@ -29,11 +28,11 @@ fn foreign_data_refusal(host: &HostName, schemas: &[String]) -> Start {
 /// The host whose agent reports that it is the primary.
 pub(super) fn primary(view: ClusterFacts<'_>) -> Option<HostName> {
     let members = mode::replication_members(view.cluster);
-    let leads = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.state == MemberState::Primary);
-    members.iter().find(|h| facts(view, &h.name).is_some_and(leads)).map(|h| h.name.clone())
+    let is_primary = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.state == MemberState::Primary);
+    members.iter().find(|h| facts(view, &h.name).is_some_and(is_primary)).map(|h| h.name.clone())
 }
 
-/// Whether some member knows a primary, from which a replica may have to copy everything.
+/// Whether some member knows a primary, from which a replica may need a full copy.
 pub(super) fn has_known_primary(view: ClusterFacts<'_>) -> bool {
     let leader = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.leader.is_some());
     view.facts.keys().any(|host| facts(view, host).is_some_and(leader))
@@ -54,19 +53,20 @@ pub(crate) fn former_single_server(view: ClusterFacts<'_>) -> Option<HostName> {
     (with_data.next().is_none() && view.has_ever_started(host, UNIT)).then(|| (*host).clone())
 }
 
-/// Decides for every reached member how it starts.
+/// Decides how each reachable member starts.
 pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let (members, reached) = (mode::replication_members(view.cluster), reachable_members(view));
     let agents = || reached.iter().filter_map(|(_, f)| f.agent.as_ref());
     let recorded = agents().any(|a| a.record.is_some());
     let unrecorded = !recorded && agents().any(|a| a.coordinated);
-    // While etcd is being recovered, the agents' cached records are unreliable. A later pass sees etcd's.
+    // While etcd is being recovered, the agents' cached records are unreliable. A later pass reads the record from
+    // etcd.
     let etcd_recovers = view.recover_with.is_some() && !agents().any(|a| a.coordinated);
     let with_data: Vec<&str> = reached.iter().filter(|(_, f)| f.data).map(|(h, _)| h.as_str()).collect();
     let absent: Vec<&str> = view.absent(&members).iter().map(|h| h.name.as_str()).collect();
     let single = former_single_server(view);
     let foreign = |host: &HostName, facts| foreign_schemas(facts).filter(|_| single.as_ref() != Some(host));
-    let in_the_way = reached.iter().find_map(|(host, f)| Some(foreign_data_refusal(host, &foreign(host, f)?)));
+    let foreign_refusal = reached.iter().find_map(|(host, f)| Some(foreign_data_refusal(host, &foreign(host, f)?)));
 
     let mut membership = MembershipPlan { last: primary(view), ..MembershipPlan::default() };
     if let Some(host) = &single {
@@ -89,7 +89,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
             }
         } else if !absent.is_empty() {
             Start::Waits(Note::new("replication-founding-needs-all").with("absent", absent.join(", ")))
-        } else if let Some(refusal) = &in_the_way {
+        } else if let Some(refusal) = &foreign_refusal {
             refusal.clone()
         } else if initial_member.as_ref() == Some(*host) {
             Start::With {
@@ -103,16 +103,16 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     }
     let unread = reached.iter().find(|(_, facts)| facts.data && facts.furthest().is_none());
     if let Some((host, _)) = unread.filter(|_| unrecorded && view.recover_with.is_some()) {
-        // It may have writes that no other host has.
+        // A host whose log position is unknown may have writes that no other host has.
         let note = Note::new("replication-log-unread").with("host", host);
         membership.starts.values_mut().for_each(|start| *start = Start::Waits(note.clone()));
     } else if let Some((host, _)) =
         view.recover_with.filter(|_| unrecorded).and_then(|named| most_advanced(named, &reached))
     {
         // The log positions decide, whichever host the operator named.
-        let found = Resource::Flag { path: BOOTSTRAP_FLAG.into(), content: String::new() };
+        let flag = Resource::Flag { path: BOOTSTRAP_FLAG.into(), content: String::new() };
         membership.starts = reached.iter().map(|(host, _)| ((*host).clone(), Start::Plain)).collect();
-        membership.then.insert(host.clone(), vec![found]);
+        membership.then.insert(host.clone(), vec![flag]);
         membership.remarks.push(Note::new("plan-database-recovers").with("host", host));
     }
     membership
@@ -144,7 +144,9 @@ pub(super) fn account_host(view: ClusterFacts<'_>) -> Option<HostName> {
         let bootstraps = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
         // Data left by a rolled-back cluster: its primary is known only once it runs, and has that cluster's passwords.
         let serves = |start: &Start| matches!(start, Start::Plain);
-        let first = |of: &dyn Fn(&Start) -> bool| starts.iter().find(|(_, s)| of(s)).map(|(host, _)| host.clone());
+        let first = |predicate: &dyn Fn(&Start) -> bool| {
+            starts.iter().find(|(_, s)| predicate(s)).map(|(host, _)| host.clone())
+        };
         first(&bootstraps).or_else(|| first(&serves))
     })
 }

@@ -91,7 +91,7 @@ impl Component for Replication {
             plain_file(path, content, vec![UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart }])
         };
         let mut resources = vec![
-            // Before the package, whose script would start the server.
+            // Must precede the package, whose script would start the server.
             directory(server::DROP_IN_DIR, "root", "root", 0o755),
             // Affects only starting and stopping, so a running server needs no restart.
             plain_file(
@@ -178,7 +178,8 @@ impl Membership for Replication {
         matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::database::replication::BOOTSTRAP_FLAG))
     }
 
-    /// A host's report holds its lineage, without which it would copy all data again. Only the record's primary may resume.
+    /// A host's report holds its lineage, without which it would copy all data again. Only the host that the record
+    /// lists as the primary may resume as the primary.
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
         let prefixes = Vec::from_iter(mode::is_replicated(view.cluster).then(|| REPORT_KEYS.to_owned()));
         let primary = (RECORD_KEY.to_owned(), "/primary/host".to_owned());
@@ -187,11 +188,11 @@ impl Membership for Replication {
 
     fn has_stale_state(&self, view: ClusterFacts<'_>) -> Option<bool> {
         // etcd records which hosts have every write.
-        let forgot = |agent: &Status| agent.coordinated && agent.record.is_none();
-        let remembers = |host: &&Host| {
-            membership::facts(view, &host.name).is_some_and(|facts| !facts.agent.as_ref().is_some_and(forgot))
+        let has_no_record = |agent: &Status| agent.coordinated && agent.record.is_none();
+        let may_have_record = |host: &&Host| {
+            membership::facts(view, &host.name).is_some_and(|facts| !facts.agent.as_ref().is_some_and(has_no_record))
         };
-        mode::is_replicated(view.cluster).then(|| self.hosts(view.cluster).iter().any(remembers))
+        mode::is_replicated(view.cluster).then(|| self.hosts(view.cluster).iter().any(may_have_record))
     }
 }
 
@@ -266,33 +267,33 @@ impl Monitoring for Replication {
 
 /// The agent's replication settings. `None` if the host is not a member.
 pub(crate) fn agent_settings(at: HostFacts<'_>) -> Option<agent_config::Replication> {
-    let chosen = mode::replication(at.cluster)?;
+    let configured = mode::replication(at.cluster)?;
     let members = mode::replication_members(at.cluster);
     members.iter().find(|h| h.name == at.host.name)?;
     let settings = Settings {
         me: at.host.name.to_string(),
         hosts: members.iter().map(|h| h.name.to_string()).collect(),
-        timing: match chosen.timing {
+        timing: match configured.timing {
             Timing::Safe => failover::Timing::SAFE,
             Timing::Fast => failover::Timing::FAST,
         },
-        on_replica_loss: match chosen.on_replica_loss {
+        on_replica_loss: match configured.on_replica_loss {
             OnReplicaLoss::Degrade => failover::OnReplicaLoss::Degrade,
             OnReplicaLoss::Block => failover::OnReplicaLoss::Block,
         },
     };
-    let place = |(_, vip): (&model::Endpoint, &model::Vip)| {
+    let to_vip = |(_, vip): (&model::Endpoint, &model::Vip)| {
         let interface = at.interface_for(vip.address).unwrap_or("interface-not-found").to_owned();
         agent_config::Vip { address: vip.address, prefix: vip.prefix, interface }
     };
     Some(agent_config::Replication {
         settings,
-        durability: chosen.durability,
+        durability: configured.durability,
         server_ids: members.iter().map(|h| (h.name.to_string(), h.server_id())).collect(),
         addresses: members.iter().map(|h| (h.name.to_string(), h.address)).collect(),
         etcd: etcd_access(at.cluster),
-        vip: mode::primary_vip(at.cluster).map(place),
-        former_vips: mode::primary_vips(at.cluster).filter(|(e, _)| e.former).map(place).collect(),
+        vip: mode::primary_vip(at.cluster).map(to_vip),
+        former_vips: mode::primary_vips(at.cluster).filter(|(e, _)| e.former).map(to_vip).collect(),
         service_addresses: links::service_addresses(
             at.cluster,
             at.host,

@@ -13,8 +13,8 @@ pub(super) const MEMBER: &str = "member";
 /// learns of its successor, so this is a fault.
 pub(super) fn compare(members: &[&Host], reports: &Reports) -> Vec<(HostName, Note)> {
     let primary = |host: &HostName| {
-        let of = reports.get(host)?.iter().find(|r| r.component == ids::REPLICATION && r.name == MEMBER)?;
-        (of.text(reading::ROLE) == Some("primary")).then(|| host.clone())
+        let report = reports.get(host)?.iter().find(|r| r.component == ids::REPLICATION && r.name == MEMBER)?;
+        (report.text(reading::ROLE) == Some("primary")).then(|| host.clone())
     };
     let primaries: Vec<HostName> = members.iter().filter_map(|h| primary(&h.name)).collect();
     if primaries.len() < 2 {
@@ -27,16 +27,16 @@ pub(super) fn compare(members: &[&Host], reports: &Reports) -> Vec<(HostName, No
 /// Basis of the thresholds: a failover takes under ten seconds with a lease of five, and a replica that catches up
 /// after a restart needs longer than one that is in sync.
 pub(super) fn alert_rules(members: usize) -> Vec<AlertRule> {
-    let watch =
+    let warning =
         |name, hold_s, expression: &str| AlertRule { name, expression: expression.to_owned(), hold_s, critical: false };
     let own = vec![
-        watch("no-primary", 15, "(sum(quorate_replication_primary) or vector(0)) < 1"),
-        watch("several-primaries", 5, "sum(quorate_replication_primary) > 1"),
-        watch("not-synchronous", 30, "(max(quorate_replication_synchronous) or vector(0)) < 1"),
-        watch("not-following", 60, "quorate_replication_following == 0 and quorate_replication_primary == 0"),
-        watch("diverged", 5, "quorate_replication_diverged == 1"),
-        watch("writes-blocked", 10, "quorate_replication_writes_blocked == 1"),
-        watch("lag", 60, "quorate_replication_lag_milliseconds > 10000"),
+        warning("no-primary", 15, "(sum(quorate_replication_primary) or vector(0)) < 1"),
+        warning("several-primaries", 5, "sum(quorate_replication_primary) > 1"),
+        warning("not-synchronous", 30, "(max(quorate_replication_synchronous) or vector(0)) < 1"),
+        warning("not-following", 60, "quorate_replication_following == 0 and quorate_replication_primary == 0"),
+        warning("diverged", 5, "quorate_replication_diverged == 1"),
+        warning("writes-blocked", 10, "quorate_replication_writes_blocked == 1"),
+        warning("lag", 60, "quorate_replication_lag_milliseconds > 10000"),
         // A missing metric fires no other alert.
         AlertRule {
             name: "unwatched",

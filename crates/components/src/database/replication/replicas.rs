@@ -11,7 +11,7 @@ use wire::{Note, code};
 /// A replica that lags by less than this catches up while it wins the election.
 const NEGLIGIBLE_LAG_MS: u64 = 2_000;
 
-/// The agents' statuses. A host without one did not answer.
+/// The statuses that the database hosts' agents report. An unresponsive host has none.
 pub struct Replicas<'a> {
     hosts: Vec<HostName>,
     /// Whether writes block when no replica is left.
@@ -23,7 +23,6 @@ pub struct Replicas<'a> {
 }
 
 impl<'a> Replicas<'a> {
-    /// Combines the cluster's database hosts with their agents' statuses.
     pub fn new(cluster: &Cluster, statuses: &'a BTreeMap<HostName, Status>) -> Self {
         let hosts = cluster.database_members().iter().map(|h| h.name.clone()).collect();
         let mode = cluster.database.as_ref().map(|d| &d.mode);
@@ -32,7 +31,7 @@ impl<'a> Replicas<'a> {
         Self { hosts, blocks, durability, statuses, maintained: &[], lost_links: &[] }
     }
 
-    /// Adds the hosts that are in maintenance or drained. Their agents hand the primary role on as soon as they get it.
+    /// Adds the hosts that are in maintenance or drained. If promoted, they switch over immediately.
     #[must_use]
     pub fn with_maintenance(self, maintained: &'a [MaintenanceEntry]) -> Self {
         Self { maintained, ..self }
@@ -48,12 +47,11 @@ impl<'a> Replicas<'a> {
         self.maintained.iter().find(|entry| entry.host == host.0)
     }
 
-    /// Whether writes block when no replica is left. Otherwise the primary continues alone.
+    /// If false, the primary continues alone when no replica is left.
     pub fn blocks(&self) -> bool {
         self.blocks
     }
 
-    /// The setting in the cluster file.
     pub fn durability(&self) -> Durability {
         self.durability
     }
@@ -65,16 +63,16 @@ impl<'a> Replicas<'a> {
 
     /// The record with the highest epoch. Within an epoch the primary's copy wins, because the primary changes it.
     pub fn record(&self) -> Option<&'a RecordSummary> {
-        let read = self.statuses.values().filter_map(|s| Some((s.record.as_ref()?, s.state == MemberState::Primary)));
-        read.max_by_key(|(record, primary)| (record.epoch, *primary)).map(|(record, _)| record)
+        let records =
+            self.statuses.values().filter_map(|s| Some((s.record.as_ref()?, s.state == MemberState::Primary)));
+        records.max_by_key(|(record, primary)| (record.epoch, *primary)).map(|(record, _)| record)
     }
 
-    /// The host that takes writes.
     pub fn primary(&self) -> Option<&'a HostName> {
         self.statuses.iter().find(|(_, s)| s.state == MemberState::Primary).map(|(host, _)| host)
     }
 
-    /// The last primary, if it did not answer but its replicas still receive from it, as when only its SSH path has failed.
+    /// The last primary, if it did not answer but its replicas still replicate from it, as when only SSH has failed.
     fn unreachable_primary(&self) -> Option<&'a str> {
         let record = self.record()?;
         let keeps_following = |host: &HostName| self.follows(host) || !record.sync.contains(&host.0);
@@ -92,7 +90,7 @@ impl<'a> Replicas<'a> {
         }
     }
 
-    /// Whether a host follows the present primary, receiving and applying.
+    /// Whether a host replicates from the current primary, with its I/O and SQL threads running.
     pub fn follows(&self, host: &HostName) -> bool {
         let primary = self.record().map(|r| &r.primary);
         self.statuses.get(host).is_some_and(|s| {
@@ -120,7 +118,7 @@ impl<'a> Replicas<'a> {
         successor.map(Some).ok_or_else(|| Note::new("remove-no-heir").with("host", host))
     }
 
-    /// Whether there is a record, and no agent reaches etcd.
+    /// Whether the primary is recorded, but no agent reaches etcd.
     pub(crate) fn lacks_etcd(&self) -> bool {
         self.record().is_some() && !self.statuses.values().any(|status| status.coordinated)
     }
@@ -146,11 +144,11 @@ impl<'a> Replicas<'a> {
     fn primary_loss_effect(&self, last: &HostName, record: &RecordSummary) -> Note {
         let synchronous = || record.sync.iter().filter_map(|h| self.statuses.get_key_value(&HostName(h.clone())));
         if self.primary() != Some(last) && self.unreachable_primary().is_none() {
-            // The primary is already lost or closed, so no replica follows it. Judge by each replica's state.
+            // The primary is already down or fenced, so no replica follows it. Use each replica's state.
             let eligible = |s: &Status| s.server.up && s.why.as_deref() != Some("not-eligible");
-            let able =
+            let can_take_over =
                 |s: &Status| s.state == MemberState::Promoting || (s.state == MemberState::Following && eligible(s));
-            let successor = synchronous().find(|(_, s)| able(s));
+            let successor = synchronous().find(|(_, s)| can_take_over(s));
             return match successor {
                 Some((successor, _)) => Note::new("db-fate-taking-over").with("heir", successor).with("host", last),
                 None => Note::new("db-fate-down").with("host", last),
@@ -169,7 +167,7 @@ impl<'a> Replicas<'a> {
         }
     }
 
-    /// The current primary and its successor.
+    /// Validates a switchover, and returns the current primary and its successor.
     pub fn switchover(&self, to: Option<&str>) -> Result<(HostName, HostName), Note> {
         let primary = self.primary().ok_or_else(|| self.missing_primary())?;
         let record = self.record().ok_or_else(|| Note::new("db-no-primary"))?;
@@ -181,15 +179,15 @@ impl<'a> Replicas<'a> {
             return Err(Note::new("db-already-primary").with("host", &to));
         }
         if let Some(entry) = self.maintenance_of(&to) {
-            let ends = if entry.quiet { "maintenance exit" } else { "node undrain" };
-            return Err(Note::new(code::DB_SUCCESSOR_RESTS).with("host", &to).with("ends", ends));
+            let command = if entry.quiet { "maintenance exit" } else { "node undrain" };
+            return Err(Note::new(code::DB_SUCCESSOR_RESTS).with("host", &to).with("ends", command));
         }
         if self.lost_links.contains(&to) && !self.lost_links.contains(primary) {
             return Err(Note::new(code::DB_SUCCESSOR_LINK_DOWN).with("host", &to));
         }
         let refusal = Note::new(code::DB_DOES_NOT_FOLLOW).with("host", &to).with("primary", primary);
-        let unfit = self.statuses.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
-        if let Some(why) = unfit.and_then(|status| status.trouble.as_ref()) {
+        let faulty = self.statuses.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
+        if let Some(why) = faulty.and_then(|status| status.trouble.as_ref()) {
             return Err(refusal.with("cause", "fault").with_note("why", why));
         }
         if self.statuses.get(&to).is_some_and(|status| status.server.out_of_space) {
@@ -207,18 +205,18 @@ impl<'a> Replicas<'a> {
         if !self.lost_links.contains(&synchronous) {
             return Some(synchronous);
         }
-        let is_fit = |host: &&HostName| {
+        let is_eligible = |host: &&HostName| {
             self.follows(host) && !self.lost_links.contains(host) && self.maintenance_of(host).is_none()
         };
-        Some(self.hosts.iter().find(is_fit).cloned().unwrap_or(synchronous))
+        Some(self.hosts.iter().find(is_eligible).cloned().unwrap_or(synchronous))
     }
 
     /// Whether a refused switchover may succeed shortly, once the replicas have reconnected to a new primary.
     pub fn is_transient_refusal(&self, refusal: &Note) -> bool {
-        let named = |host: &HostName| refusal.args.get("host").is_none_or(|name| *name == host.0);
-        let sound = |status: &Status| status.state == MemberState::Following && status.trouble.is_none();
+        let is_subject = |host: &HostName| refusal.args.get("host").is_none_or(|name| *name == host.0);
+        let is_healthy = |status: &Status| status.state == MemberState::Following && status.trouble.is_none();
         [code::DB_DOES_NOT_FOLLOW, code::DB_NO_SYNCHRONOUS].contains(&refusal.code.as_str())
-            && self.statuses.iter().any(|(host, status)| named(host) && sound(status))
+            && self.statuses.iter().any(|(host, status)| is_subject(host) && is_healthy(status))
     }
 
     /// Whether a switchover was refused only because it needs the status of one of the `late` agents.
@@ -271,7 +269,7 @@ impl<'a> Replicas<'a> {
         Ok(host.clone())
     }
 
-    /// An intact host that would keep more writes than this running one.
+    /// An intact host that has more writes than `host`. `None` also if the server on `host` is down.
     pub fn ahead_of(&self, host: &HostName) -> Option<&'a HostName> {
         let own = self.statuses.get(host).filter(|status| status.server.up)?.furthest();
         let ahead = self.statuses.iter().filter(|(_, status)| !status.has_bad_data() && status.furthest() > own);
@@ -288,7 +286,8 @@ impl<'a> Replicas<'a> {
         if self.statuses.contains_key(&host) { Ok(host) } else { Err(Note::new("db-host-silent").with("host", &host)) }
     }
 
-    /// The source for a copy: the primary, or the last primary while it stays closed until a replica has every write.
+    /// The source for a copy: the primary, or the last primary while it rejects clients until a replica has every
+    /// write.
     fn source(&self) -> Option<&'a HostName> {
         let last = |host: &HostName| self.record().is_some_and(|r| r.primary == host.0);
         let waits = |s: &Status| s.state == MemberState::Promoting && s.why.as_deref() == Some("synchronous");

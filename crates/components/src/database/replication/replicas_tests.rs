@@ -100,7 +100,7 @@ fn the_failover_prediction_uses_the_replicas_lag_and_state() {
 }
 
 #[test]
-fn unsafe_requests_are_refused() {
+fn unsafe_switchovers_promotions_and_reinits_are_refused() {
     let all = statuses(&[A, B, C], &["b"]);
     let all = replicas(&all);
     let code = |note: Note| note.code;
@@ -123,28 +123,32 @@ fn unsafe_requests_are_refused() {
     assert_eq!(lost.force(Some("a")).map_err(code), Err("db-host-silent".into()));
     assert_eq!(lost.reinit("c").map_err(code), Err("db-primary-unreachable".into()));
 
-    // The last primary stays closed until a replica has every write, so it needs this copy.
+    // The last primary rejects clients until a replica has every write, so it needs this copy.
     let mut waits = statuses(&[("a", MemberState::Promoting, "", "0-1-9"), C], &[]);
     assert_eq!(replicas(&waits).reinit("c").map_err(code), Err("db-no-primary".into()));
     waits.values_mut().for_each(|s| s.why = Some("synchronous".into()));
     assert_eq!(replicas(&waits).reinit("c"), Ok("c".into()));
     assert_eq!(replicas(&waits).reinit("a").map_err(code), Err("db-reinit-primary".into()));
 
-    let mut cut = statuses(&[B, C], &[]);
-    cut.values_mut().for_each(|s| s.coordinated = false);
-    assert_eq!(replicas(&cut).force(None).map_err(code), Err("db-force-no-etcd".into()), "a lead is won in etcd");
-    assert_eq!(replicas(&cut).force(Some("c")).map_err(code), Err("db-force-no-etcd".into()));
+    let mut without_etcd = statuses(&[B, C], &[]);
+    without_etcd.values_mut().for_each(|s| s.coordinated = false);
+    assert_eq!(
+        replicas(&without_etcd).force(None).map_err(code),
+        Err("db-force-no-etcd".into()),
+        "the election needs etcd"
+    );
+    assert_eq!(replicas(&without_etcd).force(Some("c")).map_err(code), Err("db-force-no-etcd".into()));
 }
 
 #[test]
-fn a_stopped_synchronous_replica_is_forced_before_an_asynchronous_one() {
+fn forced_promotion_prefers_a_stopped_sync_replica_to_an_async_one() {
     let mut restarted = statuses(&[B, C], &["b"]);
     restarted.get_mut(&"b".into()).unwrap().server = Server::default();
     assert_eq!(replicas(&restarted).force(None), Ok("b".into()));
 }
 
 #[test]
-fn writes_that_a_replica_cannot_apply_do_not_count() {
+fn forced_promotion_ignores_writes_that_a_replica_cannot_apply() {
     let mut statuses = statuses(&[B, C], &["b"]);
     for (host, position, sql) in [("b", "0-1-20", false), ("c", "0-1-80", true)] {
         let server = &mut statuses.get_mut(&host.into()).unwrap().server;
@@ -155,14 +159,14 @@ fn writes_that_a_replica_cannot_apply_do_not_count() {
 }
 
 #[test]
-fn a_replica_that_keeps_reconnecting_receives_nothing() {
+fn a_reconnecting_replica_is_not_reported_as_connected() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
     statuses.get_mut(&"c".into()).unwrap().server.lag_ms = None;
     assert_eq!(["a", "b", "c"].map(|host| replicas(&statuses).receives(&host.into())), [false, true, false]);
 }
 
 #[test]
-fn a_replica_that_had_a_filter_is_the_last_choice() {
+fn forced_promotion_avoids_a_replica_that_had_a_replication_filter() {
     let cluster = model::parse(include_str!("../../../../../examples/replication.yaml")).unwrap();
     let replica = |host: &str, position: &str, trouble| {
         let mut status = Status { coordinated: true, trouble, ..Status::default() };
@@ -175,7 +179,7 @@ fn a_replica_that_had_a_filter_is_the_last_choice() {
 }
 
 #[test]
-fn failover_needs_etcds_quorum() {
+fn the_failover_prediction_accounts_for_etcd_quorum() {
     let cluster = model::parse(include_str!("../../../../../examples/replication.yaml")).unwrap();
     let if_lost = |coordinated, failed: &[&str]| {
         let record = RecordSummary { paused: false, epoch: 1, primary: "node1".into(), sync: vec!["node2".into()] };
@@ -201,7 +205,7 @@ fn a_switchover_timeout_reports_the_lag() {
 }
 
 #[test]
-fn a_replica_without_space_is_no_successor() {
+fn a_switchover_to_a_replica_with_a_full_disk_is_refused() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
     statuses.get_mut(&"c".into()).unwrap().server.out_of_space = true;
     assert_eq!(replicas(&statuses).switchover(Some("c")).unwrap_err().code, "db-successor-out-of-space");
@@ -209,22 +213,22 @@ fn a_replica_without_space_is_no_successor() {
 }
 
 #[test]
-fn the_primarys_own_record_counts() {
+fn the_primarys_copy_of_the_record_takes_precedence() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
     statuses.get_mut(&"c".into()).unwrap().record.as_mut().unwrap().sync.clear();
     assert_eq!(replicas(&statuses).record().unwrap().sync, ["b"]);
 }
 
 #[test]
-fn a_switchover_waits_for_a_replica_that_turns_to_the_primary() {
+fn a_switchover_refusal_is_transient_while_the_replica_reconnects() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
-    let settles = |statuses: &_, to| {
+    let is_transient = |statuses: &_, to| {
         replicas(statuses).is_transient_refusal(&replicas(statuses).switchover(Some(to)).unwrap_err())
     };
     statuses.get_mut(&"c".into()).unwrap().server.source = None;
-    assert!(settles(&statuses, "c") && !settles(&statuses, "a") && !settles(&statuses, "x"));
+    assert!(is_transient(&statuses, "c") && !is_transient(&statuses, "a") && !is_transient(&statuses, "x"));
     statuses.get_mut(&"c".into()).unwrap().trouble = Some(Note::new("replication-apply-fails"));
-    assert!(!settles(&statuses, "c"));
+    assert!(!is_transient(&statuses, "c"));
 }
 
 #[test]
@@ -243,7 +247,7 @@ fn a_switchover_waits_only_for_a_late_agent_that_it_needs() {
 }
 
 #[test]
-fn the_synchronous_replica_succeeds_a_removed_primary_if_it_stays() {
+fn the_sync_replica_replaces_a_removed_primary_unless_also_removed() {
     let statuses = statuses(&[A, B, C], &["c"]);
     let successor = |leaving: &[&str]| {
         let leaving: Vec<_> = leaving.iter().map(|host| HostName::from(*host)).collect();
@@ -259,13 +263,13 @@ fn the_synchronous_replica_succeeds_a_removed_primary_if_it_stays() {
 #[test]
 fn planned_switchovers_avoid_hosts_in_maintenance() {
     let statuses = statuses(&[A, B, C], &["b"]);
-    for (quiet, ends) in [(true, "maintenance exit"), (false, "node undrain")] {
+    for (quiet, command) in [(true, "maintenance exit"), (false, "node undrain")] {
         let maintained = [MaintenanceEntry { host: "b".into(), since_ms: 0, by: String::new(), quiet }];
         let replicas = replicas(&statuses).with_maintenance(&maintained);
         for to in [None, Some("b")] {
             assert_eq!(
                 replicas.switchover(to),
-                Err(Note::new("db-successor-rests").with("host", "b").with("ends", ends))
+                Err(Note::new("db-successor-rests").with("host", "b").with("ends", command))
             );
         }
         assert_eq!(replicas.switchover(Some("c")), Ok(("a".into(), "c".into())));
@@ -289,7 +293,7 @@ fn a_refused_switchover_reports_the_fault_of_the_replica() {
 }
 
 #[test]
-fn a_primary_that_its_replicas_follow_is_not_called_lost() {
+fn an_unreachable_primary_with_connected_replicas_is_not_reported_down() {
     for (connected, loss_effect, refusal) in [
         (true, "db-fate-takes-over heir=b", "db-primary-unreachable host=a"),
         (false, "db-fate-taking-over heir=b host=a", "db-no-primary"),
@@ -326,7 +330,7 @@ fn planned_switchovers_avoid_hosts_without_their_service_link() {
 }
 
 #[test]
-fn a_takeover_serves_clients_only_with_a_service_link() {
+fn the_failover_prediction_accounts_for_failed_service_links() {
     let cluster = model::parse(include_str!("../../../../../examples/networks.yaml")).unwrap();
     let members = [
         ("node1", MemberState::Primary, "", "0-1-9"),

@@ -37,12 +37,12 @@ impl Authorities {
 
     /// During a rotation, selects the issuing CA and the active signing key.
     fn gather(read: impl Fn(&str) -> Option<Secret>) -> Option<Self> {
-        let one = |name: &str| Some((name.to_owned(), pki_file(name, &read)?));
-        let mut all: BTreeMap<_, _> = WITH_SNAPSHOTS.into_iter().map(one).collect::<Option<_>>()?;
+        let entry = |name: &str| Some((name.to_owned(), pki_file(name, &read)?));
+        let mut all: BTreeMap<_, _> = WITH_SNAPSHOTS.into_iter().map(entry).collect::<Option<_>>()?;
         for stem in [CA, CLIENT_CA, FRONT_PROXY_CA] {
             let [certificate, key] = ["crt", "key"].map(|kind| format!("{stem}.{kind}"));
-            let issues = find_ca_by_key(all.get(&certificate)?.expose(), all.get(&key)?)?;
-            all.insert(certificate, Secret::new(issues.certificate));
+            let issuer = find_ca_by_key(all.get(&certificate)?.expose(), all.get(&key)?)?;
+            all.insert(certificate, Secret::new(issuer.certificate));
         }
         let public = public_key(all.get(SIGNING[0])?)?;
         all.insert(SIGNING[1].to_owned(), Secret::new(public.clone()))?.expose().contains(&public).then_some(Self(all))
@@ -69,25 +69,25 @@ fn marks(certificates: &str) -> impl Iterator<Item = &str> {
     certificates.split("-----BEGIN CERTIFICATE-----\n").skip(1).filter_map(|rest| rest.lines().next())
 }
 
-/// The [marks](Authorities::mark) of the cluster's former CAs.
+/// The [fingerprints](Authorities::fingerprint) of the cluster's former CAs.
 pub fn former_marks(secrets: &ClusterSecrets) -> Vec<String> {
     secrets.passwords.get(&secret(FORMER_CAS)).iter().flat_map(|all| marks(all.expose())).map(str::to_owned).collect()
 }
 
-/// Generates missing CAs. A snapshot's CAs, if `given`, replace the cluster's. Like the etcd data, they are kept when
-/// Kubernetes is removed from the cluster file.
+/// Generates missing CAs. A snapshot's CAs, if `supplied`, replace the cluster's. Like the etcd data, they are kept
+/// when Kubernetes is removed from the cluster file.
 pub fn complete(
     cluster: &Cluster,
     secrets: &mut ClusterSecrets,
-    given: &BTreeMap<String, Secret>,
+    supplied: &BTreeMap<String, Secret>,
     now: OffsetDateTime,
 ) -> Result<(), Error> {
     generate_missing(cluster, secrets, now)?;
     if cluster.kubernetes.is_some() {
-        super::encryption::complete(secrets, given);
+        super::encryption::complete(secrets, supplied);
     }
-    let given = WITH_SNAPSHOTS.iter().filter_map(|name| given.get_key_value(&secret(name)));
-    secrets.passwords.extend(given.map(|(name, text)| (name.clone(), text.clone())));
+    let supplied = WITH_SNAPSHOTS.iter().filter_map(|name| supplied.get_key_value(&secret(name)));
+    secrets.passwords.extend(supplied.map(|(name, text)| (name.clone(), text.clone())));
     Ok(())
 }
 
@@ -129,21 +129,21 @@ pub fn unenrol(cluster: &Cluster) -> Vec<HostWork> {
     cluster.nodes().into_iter().map(|host| (host.name.clone(), vec![work(host)])).collect()
 }
 
-/// A CA by its file stem. During a rotation, a second certificate follows its own.
+/// A CA by its file stem. During a rotation, its PEM contains a second certificate.
 pub fn authority(secrets: &ClusterSecrets, stem: &str) -> Option<Intermediate> {
-    let kept = |kind: &str| pki_file(&format!("{stem}.{kind}"), |name| secrets.passwords.get(&secret(name)));
-    Some(Intermediate { certificate: kept("crt")?.expose().to_owned(), key: kept("key")?.clone() })
+    let stored = |kind: &str| pki_file(&format!("{stem}.{kind}"), |name| secrets.passwords.get(&secret(name)));
+    Some(Intermediate { certificate: stored("crt")?.expose().to_owned(), key: stored("key")?.clone() })
 }
 
 /// A client certificate for the API servers, and the CA that verifies them.
 pub fn client(
     secrets: &ClusterSecrets,
-    holder: Subject<'_>,
+    subject: Subject<'_>,
     now: OffsetDateTime,
 ) -> Result<(IssuedCertificate, String), Note> {
     let [ca, clients] = [CA, CLIENT_CA].map(|stem| authority(secrets, stem));
     let (ca, clients) = ca.zip(clients).ok_or_else(|| Note::new("kubernetes-none"))?;
-    Ok((issue(&clients, holder, None, now).map_err(not_issued)?, ca.certificate))
+    Ok((issue(&clients, subject, None, now).map_err(not_issued)?, ca.certificate))
 }
 
 fn not_issued(error: Error) -> Note {
@@ -155,17 +155,17 @@ pub(super) fn issue_for(resource: &mut Resource, secrets: &ClusterSecrets, now: 
     match resource {
         Resource::Kubernetes(Work::Enrol { node, address, issued, serving, .. }) => {
             let user = format!("system:node:{node}");
-            let holder = Subject::client(&user, Some("system:nodes"));
-            *issued = Some(client(secrets, holder, now)?.0);
+            let subject = Subject::client(&user, Some("system:nodes"));
+            *issued = Some(client(secrets, subject, now)?.0);
             let ca = authority(secrets, CA).ok_or_else(|| Note::new("kubernetes-none"))?;
             let subjects: Vec<_> = address.iter().map(ToString::to_string).chain([node.clone()]).collect();
-            *serving = Some(issue_serving(&ca, Subject { subjects: &subjects, ..holder }, now).map_err(not_issued)?);
+            *serving = Some(issue_serving(&ca, Subject { subjects: &subjects, ..subject }, now).map_err(not_issued)?);
         }
         Resource::Certificate(Certificate { authority: Some(stem), common_name, subjects, issued, .. })
             if AUTHORITIES.contains(&stem.as_str()) =>
         {
-            let by = authority(secrets, stem).ok_or_else(|| Note::new("kubernetes-none"))?;
-            *issued = Some(issue_member(&by, (common_name, subjects), None, now).map_err(not_issued)?);
+            let issuer = authority(secrets, stem).ok_or_else(|| Note::new("kubernetes-none"))?;
+            *issued = Some(issue_member(&issuer, (common_name, subjects), None, now).map_err(not_issued)?);
         }
         _ => {}
     }

@@ -18,8 +18,8 @@ fn next_key(stem: &str) -> String {
 
 /// The CAs whose key or certificate these hosts have.
 pub fn known_to(cluster: &Cluster, hosts: &[HostName]) -> &'static [&'static str] {
-    let among = |some: Vec<&model::Host>| some.iter().any(|host| hosts.contains(&host.name));
-    // The grpc-proxy's key can read every token in etcd, as a control plane node can.
+    let among = |group: Vec<&model::Host>| group.iter().any(|host| hosts.contains(&host.name));
+    // The grpc-proxy's key can read every token in etcd, like a control plane node.
     match (among(cluster.control_plane_nodes()) || among(placement::grpc_proxy_hosts(cluster)), among(cluster.nodes()))
     {
         (true, _) => &AUTHORITIES,
@@ -35,7 +35,8 @@ pub fn in_rotation(secrets: &ClusterSecrets) -> Vec<&'static str> {
     AUTHORITIES.into_iter().filter(has_two).collect()
 }
 
-/// The CAs that a rotation includes if it starts or resumes now. `all`: the operator requested it, not a host removal.
+/// The CAs that a rotation includes if it starts or resumes now. `all`: the operator requested the rotation, so it is
+/// not limited to the exposed CAs.
 pub fn due(secrets: &ClusterSecrets, all: bool) -> Vec<&'static str> {
     if Phase::of(secrets) != Phase::Settled {
         return in_rotation(secrets);
@@ -51,7 +52,7 @@ fn append(secrets: &mut ClusterSecrets, file: &str, text: &str) {
 /// The token signing key is rotated with the API servers' CA, in the same steps.
 fn advance_signing(secrets: &mut ClusterSecrets, phase: Phase) -> Result<(), Error> {
     let ([key, accepted], next) = (SIGNING.map(secret), next_key("sa"));
-    let Some(present) = secrets.passwords.get(&key).and_then(public_key) else { return Ok(()) };
+    let Some(current) = secrets.passwords.get(&key).and_then(public_key) else { return Ok(()) };
     match phase {
         Phase::Settled if secrets.exposed.contains(CA) => {
             let (key, public) = new_signing_key()?;
@@ -65,10 +66,10 @@ fn advance_signing(secrets: &mut ClusterSecrets, phase: Phase) -> Result<(), Err
             let is_accepted =
                 |public: &str| secrets.passwords.get(&accepted).is_some_and(|it| it.expose().contains(public));
             if let Some((public, next)) = next.filter(|(public, _)| is_accepted(public)) {
-                secrets.passwords.extend([(key, next), (accepted, Secret::new(public + &present))]);
+                secrets.passwords.extend([(key, next), (accepted, Secret::new(public + &current))]);
             }
         }
-        Phase::Replaced => secrets.passwords.extend([(accepted, Secret::new(present))]),
+        Phase::Replaced => secrets.passwords.extend([(accepted, Secret::new(current))]),
     }
     Ok(())
 }

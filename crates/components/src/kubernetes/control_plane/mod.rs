@@ -42,7 +42,7 @@ pub(super) struct Pod {
     pub key: &'static str,
     pub flags: BTreeMap<String, String>,
     pub volumes: Vec<Volume>,
-    /// Contents by path.
+    /// File contents by path.
     pub files: BTreeMap<String, String>,
 }
 
@@ -72,9 +72,9 @@ impl Pod {
         self.volumes.push(Volume { name, host_path: path.to_owned(), mount_path: path.to_owned(), read_only });
     }
 
-    fn customize(mut self, program: &str, settings: &ComponentSettings) -> Self {
+    fn customize(mut self, component: &str, settings: &ComponentSettings) -> Self {
         self.flags.extend(settings.args.clone());
-        let directory = format!("{OPERATOR_FILES}/{program}");
+        let directory = format!("{OPERATOR_FILES}/{component}");
         self.files.extend(settings.files.iter().map(|(name, text)| (format!("{directory}/{name}"), text.clone())));
         for path in settings.mounts.iter().chain((!settings.files.is_empty()).then_some(&directory)) {
             self.mount(path, true);
@@ -107,7 +107,7 @@ fn api_server(kubernetes: &Kubernetes, verifies_kubelets: bool, timing: Failover
     if verifies_kubelets {
         pod.flag(VERIFY_FLAG, format!("{PKI}/{CA}.crt"));
     }
-    // It reports not ready for this long before it exits, so that the virtual IP and the balancers leave it first.
+    // The API server reports not ready for this long before it exits, so that traffic moves away first.
     pod.flag("shutdown-delay-duration", "5s");
     if kubernetes.minor >= 27 {
         pod.flag("shutdown-watch-termination-grace-period", "2s");

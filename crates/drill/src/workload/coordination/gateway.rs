@@ -85,10 +85,10 @@ impl Gateway {
         self.request("put", &body).map(drop)
     }
 
-    /// The highest value of a writer, by a linearizable read. `known` is an acknowledged value at which the read
-    /// starts, unless it is missing.
-    pub fn highest(&mut self, prefix: &str, of: u16, known: Option<Value>) -> Result<Option<Value>, CallError> {
-        let (all, end) = (writer_prefix(prefix, of), range_end(&writer_prefix(prefix, of)));
+    /// The highest value of a writer, by a linearizable read. The read starts at the acknowledged value `known`, and
+    /// falls back to all of the writer's keys if it finds nothing there.
+    pub fn highest(&mut self, prefix: &str, writer: u16, known: Option<Value>) -> Result<Option<Value>, CallError> {
+        let (all, end) = (writer_prefix(prefix, writer), range_end(&writer_prefix(prefix, writer)));
         let last = |found: Vec<(Value, u64)>| found.last().map(|(value, _)| *value);
         if let Some(known) = known
             && let Some(highest) = last(self.values(prefix, key(prefix, known), &end)?)
@@ -124,9 +124,9 @@ impl Gateway {
     }
 
     /// The first keys under the prefix.
-    pub fn first_keys(&mut self, prefix: &str, most: usize) -> Result<Vec<String>, CallError> {
+    pub fn first_keys(&mut self, prefix: &str, limit: usize) -> Result<Vec<String>, CallError> {
         let body = json!({
-            "key": STANDARD.encode(prefix), "range_end": STANDARD.encode(range_end(prefix)), "limit": most,
+            "key": STANDARD.encode(prefix), "range_end": STANDARD.encode(range_end(prefix)), "limit": limit,
             "keys_only": true,
         });
         self.range(&body)?.kvs.iter().map(|k| decode(&k.key)).collect()
@@ -198,7 +198,6 @@ fn key(prefix: &str, value: Value) -> String {
     format!("{}{:020}", writer_prefix(prefix, value.writer), value.sequence)
 }
 
-/// The prefix of a writer's keys.
 fn writer_prefix(prefix: &str, writer: u16) -> String {
     format!("{prefix}{writer:05}/")
 }
@@ -250,13 +249,13 @@ mod tests {
         let members = ["a", "b", "c"].map(|name| (name.to_owned(), ([127, 0, 0, 1], 1).into())).to_vec();
         let mut gateway =
             Gateway { agent: ureq::Agent::new_with_defaults(), members, current: 0, failures: vec![0; 3] };
-        let (gone, slow) = (Some(&CallError::NotSent(String::new())), Some(&CallError::Unknown(String::new())));
-        let asked = [gone, slow, None, slow, slow, slow, slow, slow, slow, None].map(|error| {
+        let (unreachable, slow) = (Some(&CallError::NotSent(String::new())), Some(&CallError::Unknown(String::new())));
+        let queried = [unreachable, slow, None, slow, slow, slow, slow, slow, slow, None].map(|error| {
             let member = gateway.member().unwrap();
             gateway.record_result(error);
             member
         });
-        assert_eq!(asked.concat(), "abccbcbcab");
+        assert_eq!(queried.concat(), "abccbcbcab");
     }
 
     #[test]

@@ -19,7 +19,7 @@ struct Pair {
     recorder: Arc<Recorder>,
     gateway: Gateway,
     prefix: String,
-    /// All writers. The reader queries them in turn, starting with `own`.
+    /// All writers. The reader queries them in turn, starting at `own_index`.
     writers: Arc<Vec<Values>>,
     own: usize,
 }
@@ -61,22 +61,22 @@ pub(super) fn clients(
 
     let (mut writing, interval) = (pair(&target.members, 0)?, pace.put);
     let mut work: Vec<Work> = vec![Box::new(move || {
-        let mut beat = Ticker::new(interval);
-        while let Some(late) = beat.next_tick(&writing.recorder) {
+        let mut ticker = Ticker::new(interval);
+        while let Some(late) = ticker.next_tick(&writing.recorder) {
             writing.write(late);
         }
     })];
     let (mut reading, interval) = (pair(&target.members, 0)?, pace.etcd_read);
     work.push(Box::new(move || {
-        let mut beat = Ticker::new(interval);
+        let mut ticker = Ticker::new(interval);
         let mut turn = 0;
-        while let Some(late) = beat.next_tick(&reading.recorder) {
+        while let Some(late) = ticker.next_tick(&reading.recorder) {
             reading.read(reader, turn, late);
             turn += 1;
         }
     }));
-    for (place, (member, reader)) in target.members.iter().zip(readers).enumerate() {
-        let (mut both, interval) = (pair(std::slice::from_ref(member), place + 1)?, pace.member);
+    for (index, (member, reader)) in target.members.iter().zip(readers).enumerate() {
+        let (mut both, interval) = (pair(std::slice::from_ref(member), index + 1)?, pace.member);
         work.push(Box::new(move || both.write_and_read(reader, interval)));
     }
     Ok(work)
@@ -84,9 +84,9 @@ pub(super) fn clients(
 
 impl Pair {
     fn write_and_read(&mut self, reader: u16, interval: Duration) {
-        let mut beat = Ticker::new(interval);
+        let mut ticker = Ticker::new(interval);
         let mut turn = 0;
-        while let Some(late) = beat.next_tick(&self.recorder) {
+        while let Some(late) = ticker.next_tick(&self.recorder) {
             self.write(late);
             // The read is due when the write ends, so it is never late.
             self.read(reader, turn, 0);

@@ -22,7 +22,7 @@ pub struct Agent {
     outbox: VecDeque<Action>,
     /// The server task in progress.
     pub task: Option<Task>,
-    /// A server that was started and is not up yet.
+    /// The start task of a server that is not up yet.
     pub starting: Option<Task>,
     /// Tasks that wait for an unresponsive server.
     pub unanswered: Vec<Task>,
@@ -47,7 +47,6 @@ impl Agent {
         }
     }
 
-    /// Its pending actions.
     pub fn pending_actions(&self) -> impl Iterator<Item = &Action> {
         self.outbox.iter()
     }
@@ -70,18 +69,18 @@ impl World {
         }
         let sent = self.now;
         let agent = &mut self.hosts[host].agent;
-        let (read, look) = (!agent.reading, !agent.probing);
+        let (should_read, should_probe) = (!agent.reading, !agent.probing);
         agent.reading = true;
         agent.probing = true;
-        let again = agent.node.probe_interval().min(agent.node.etcd_read_interval());
-        if read {
+        let interval = agent.node.probe_interval().min(agent.node.etcd_read_interval());
+        if should_read {
             self.enqueue(Step::Request { host, incarnation, sent, request: Request::Read, answered: true });
         }
-        if look {
+        if should_probe {
             self.enqueue(Step::Probe { host, incarnation, as_of: sent });
         }
         self.receive(host, Event::Tick);
-        self.enqueue_after(Step::Turn { host, incarnation }, again);
+        self.enqueue_after(Step::Turn { host, incarnation }, interval);
     }
 
     pub(super) fn deliver(&mut self, host: usize, incarnation: u32, event: Event) {

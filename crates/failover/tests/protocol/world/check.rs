@@ -19,7 +19,7 @@ pub struct Ledger {
     forced: Option<String>,
     /// The end of the detection window of a fault that bypasses the synchronous replica.
     pub undetected_until: Duration,
-    /// A deadline up to this relies on the replicas' promises, and not on the leader key.
+    /// Lease deadlines up to this time rely on the replicas' failsafe promises, not on the leader key.
     pub confirmed_until: Duration,
 }
 
@@ -52,7 +52,6 @@ impl Ledger {
     }
 }
 
-/// A rule that was broken.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     pub rule: &'static str,
@@ -68,8 +67,8 @@ impl World {
         if let Some(host) = self.ledger.forced.take() {
             // A forced failover gives up the writes that the forced host lacks, and no others.
             let host = &self.hosts[index(&host)];
-            let persisted_lease: BTreeSet<u32> = host.disk.received(host.process.as_ref()).map(|w| w.id).collect();
-            self.ledger.acked.retain(|w| persisted_lease.contains(&w.id));
+            let received_ids: BTreeSet<u32> = host.disk.received(host.process.as_ref()).map(|w| w.id).collect();
+            self.ledger.acked.retain(|w| received_ids.contains(&w.id));
         }
         if self.clocks {
             self.one_writer()?;
@@ -92,9 +91,9 @@ impl World {
 
     /// I1: at most one server accepts writes from clients.
     fn one_writer(&self) -> Result<(), Violation> {
-        let open: Vec<String> = (0..self.hosts.len()).filter(|h| self.takes_writes(*h)).map(name).collect();
-        if open.len() > 1 {
-            return violation("I1", format!("{} take writes at once", open.join(" and ")));
+        let writers: Vec<String> = (0..self.hosts.len()).filter(|h| self.takes_writes(*h)).map(name).collect();
+        if writers.len() > 1 {
+            return violation("I1", format!("{} take writes at once", writers.join(" and ")));
         }
         Ok(())
     }
@@ -108,16 +107,16 @@ impl World {
                 violation("I2", "no record")
             };
         };
-        let last = &self.hosts[index(&record.primary.host)];
-        if last.disk.data != record.primary.data {
+        let primary = &self.hosts[index(&record.primary.host)];
+        if primary.disk.data != record.primary.data {
             return violation("I2", format!("{}: the last primary's data are gone", record.primary.host));
         }
-        self.has_all(&record.primary.host, |w| at(&last.disk.log, w))?;
+        self.has_all(&record.primary.host, |w| at(&primary.disk.log, w))?;
         match record.sync.as_slice() {
             [] => Ok(()),
             _ if self.now < self.ledger.undetected_until => Ok(()),
-            [one] => match self.is_instance_running(&one.host, &one.instance) {
-                true => self.has_all(&one.host, |w| self.received(&one.host, w)),
+            [replica] => match self.is_instance_running(&replica.host, &replica.instance) {
+                true => self.has_all(&replica.host, |w| self.received(&replica.host, w)),
                 false => Ok(()),
             },
             both => {
@@ -165,8 +164,11 @@ impl World {
         if !self.takes_writes(primary) {
             return Err(format!("{} leads and is not open", leader.host));
         }
-        let [one] = record.sync.as_slice() else { return Err(format!("synchronous: {:?}", record.sync)) };
-        if record.wanted.is_some() || record.handover.is_some() || !self.is_instance_running(&one.host, &one.instance) {
+        let [replica] = record.sync.as_slice() else { return Err(format!("synchronous: {:?}", record.sync)) };
+        if record.wanted.is_some()
+            || record.handover.is_some()
+            || !self.is_instance_running(&replica.host, &replica.instance)
+        {
             return Err("the synchronous host changes".to_owned());
         }
         let log = &self.hosts[primary].disk.log;

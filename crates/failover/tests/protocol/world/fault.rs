@@ -6,12 +6,11 @@ use super::{Delivery, Op, Step, World, ms};
 
 /// A new etcd leader adds this to every lease.
 pub const ELECTION_TIMEOUT: std::time::Duration = ms(1000);
-/// The agent must have withdrawn the promise this soon after commits began to bypass the replica.
+/// The agent must remove the replica from the record this soon after commits begin to bypass it.
 pub const DETECTION_WINDOW: std::time::Duration = ms(1500);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Fault {
-    /// The server's process ends.
     KillServer(usize),
     /// The server freezes until [`Fault::Thaw`].
     Freeze(usize),
@@ -53,7 +52,7 @@ pub enum Fault {
     ResetLog(usize),
     OutOfSpace(usize, bool),
     DisableSemiSync(usize),
-    /// Off and on again at once, which completes the waiting commits.
+    /// Semi-synchronous mode is turned off and on again, which completes the waiting commits.
     ToggleSemiSync(usize),
     /// An operator sets a timeout for acknowledgements. If it is still set when it elapses, commits stop waiting.
     SetTimeout(usize),
@@ -61,7 +60,7 @@ pub enum Fault {
     /// A server outside the cluster acknowledges commits.
     ForeignReplica(usize, bool),
     ReadOnly(usize, bool),
-    /// The agent ends until [`Fault::CrashAgent`] restarts it.
+    /// The agent stays down until [`Fault::CrashAgent`] restarts it.
     StopAgent(usize),
     /// etcd returns without having restarted the lease, so that it may have expired.
     EtcdUpWithoutElection,
@@ -123,9 +122,10 @@ impl World {
                     // Operations that have left the agent continue, and the others wait.
                     let mut entropy = entropy;
                     for op in self.ops.iter_mut().filter(|op| op.what.initiator() == Some(host)) {
-                        let left = !matches!(op.what, Step::Turn { .. } | Step::Execute { .. } | Step::Deliver { .. });
+                        let is_in_flight =
+                            !matches!(op.what, Step::Turn { .. } | Step::Execute { .. } | Step::Deliver { .. });
                         entropy = entropy.rotate_left(1);
-                        op.held = !(left && entropy.is_multiple_of(2));
+                        op.held = !(is_in_flight && entropy.is_multiple_of(2));
                     }
                 }
             }
@@ -192,10 +192,10 @@ impl World {
             Fault::StopAgent(host) => {
                 self.end_agent(host);
                 self.fresh
-                    .retain(|(what, _)| !matches!(what, Step::RestartAgent { host: other, .. } if *other == host));
+                    .retain(|(step, _)| !matches!(step, Step::RestartAgent { host: other, .. } if *other == host));
             }
             Fault::EtcdUpWithoutElection => self.store.quorum = true,
-            Fault::Order(host, order) => self.order(host, order),
+            Fault::Order(host, command) => self.order(host, command),
             Fault::Rest(host) => self.rest(host),
         }
         self.enqueue_possible_steps();
@@ -228,11 +228,11 @@ impl World {
     }
 
     /// Schedules a step for the time `due`.
-    pub fn schedule(&mut self, what: Step, due: std::time::Duration, entropy: u32, delivery: Delivery) {
-        let held = what.initiator().is_some_and(|h| {
+    pub fn schedule(&mut self, step: Step, due: std::time::Duration, entropy: u32, delivery: Delivery) {
+        let held = step.initiator().is_some_and(|h| {
             self.hosts[h].agent.paused
-                && matches!(what, Step::Turn { .. } | Step::Execute { .. } | Step::Deliver { .. })
+                && matches!(step, Step::Turn { .. } | Step::Execute { .. } | Step::Deliver { .. })
         });
-        self.ops.push(Op { what, due, entropy, delivery, held });
+        self.ops.push(Op { what: step, due, entropy, delivery, held });
     }
 }

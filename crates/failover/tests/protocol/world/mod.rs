@@ -49,7 +49,6 @@ pub fn index(name: &str) -> usize {
     usize::from(name.as_bytes()[0] - b'a')
 }
 
-/// The kinds of simulation step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Step {
     /// An agent's timer.
@@ -118,7 +117,7 @@ pub enum Step {
     Acknowledge {
         stream: u32,
     },
-    /// An end of a stream notices that the other one is gone.
+    /// One end of a stream detects the disconnect.
     Notice {
         stream: u32,
         source: bool,
@@ -127,11 +126,10 @@ pub enum Step {
     Apply {
         host: usize,
     },
-    /// etcd may end the lease.
+    /// etcd expires the lease if its TTL has passed.
     Expire,
     /// A client writes to any host that accepts writes.
     Client,
-    /// An agent starts again.
     RestartAgent {
         host: usize,
         incarnation: u32,
@@ -139,7 +137,7 @@ pub enum Step {
 }
 
 impl Step {
-    /// The agent that must run for this to begin.
+    /// The host whose agent initiates this step.
     pub fn initiator(&self) -> Option<usize> {
         match self {
             Self::Turn { host, .. }
@@ -188,7 +186,7 @@ pub struct Host {
     pub agent: Agent,
     pub disk: Disk,
     pub process: Option<Process>,
-    /// The number of the present process.
+    /// The number of server starts, which identifies the current process.
     pub processes: u32,
     /// The deadline of the open client port.
     pub open_until: Option<Duration>,
@@ -199,11 +197,11 @@ pub struct Host {
     pub promised_until: Duration,
     /// The last lease that was persisted, even if it has been cleared.
     pub last_lease: Option<Lease>,
-    /// Its agent is of a release without heartbeats and challenges.
+    /// Its agent runs a release without heartbeats and challenges.
     pub legacy: bool,
     /// The latest instance ID of its server.
     instance: String,
-    /// How often its data were replaced.
+    /// How often its data directory was replaced by a clone.
     pub rebuilds: u32,
     /// How often its agent killed a running server.
     pub kills: u32,
@@ -223,7 +221,7 @@ pub struct World {
     pub clients: bool,
     /// Whether leases last for their full TTL.
     pub clocks: bool,
-    /// `None`: no relay log survives a restart. The invariants must hold even then.
+    /// If `None`, no relay log survives a restart. The invariants must hold even then.
     pub durability: Option<relay::Durability>,
     pub ops: Vec<Op>,
     /// Steps that are not scheduled yet, each with its minimum delay.
@@ -233,7 +231,7 @@ pub struct World {
 }
 
 impl World {
-    /// Hosts with pristine data, agents running, nothing bootstrapped.
+    /// Creates hosts with empty data directories and running agents, before the bootstrap.
     pub fn new(setup: Setup) -> Self {
         let hosts = (0..setup.hosts)
             .map(|host| Host {
@@ -285,15 +283,15 @@ impl World {
         powered(from) && powered(to) && !self.cuts.contains(&(from, to))
     }
 
-    pub fn enqueue(&mut self, what: Step) {
-        self.fresh.push((what, Duration::ZERO));
+    pub fn enqueue(&mut self, step: Step) {
+        self.fresh.push((step, Duration::ZERO));
     }
 
-    fn enqueue_after(&mut self, what: Step, delay: Duration) {
-        self.fresh.push((what, delay));
+    fn enqueue_after(&mut self, step: Step, delay: Duration) {
+        self.fresh.push((step, delay));
     }
 
-    /// Clients are let in and find a server that takes writes.
+    /// Whether the host's client port is open.
     pub fn open(&self, host: usize) -> bool {
         let h = &self.hosts[host];
         h.powered && h.open_until.is_some_and(|until| self.now < until)
@@ -409,10 +407,10 @@ impl World {
         let h = &self.hosts[host];
         let acknowledging = u32::try_from(acknowledging).unwrap_or(u32::MAX);
         let local = local(&h.disk, h.process.as_ref(), acknowledging, name);
-        let patience = if local.server == failover::Server::Unresponsive { ms(300) } else { ms(0) };
+        let delay = if local.server == failover::Server::Unresponsive { ms(300) } else { ms(0) };
         self.enqueue_after(
             Step::Deliver { host, incarnation, event: Box::new(Event::ServerFacts { local, as_of }) },
-            patience,
+            delay,
         );
     }
 
@@ -534,7 +532,6 @@ impl World {
         self.answer(host, incarnation, Event::Killed);
     }
 
-    /// The server's process ends, whatever it was doing.
     pub fn end_process(&mut self, host: usize, entropy: u32) {
         let h = &mut self.hosts[host];
         if let Some(process) = h.process.take() {
@@ -571,13 +568,12 @@ impl World {
     }
 
     fn client(&mut self, entropy: u32) {
-        let open: Vec<usize> = (0..self.hosts.len()).filter(|h| self.takes_writes(*h)).collect();
-        if let Some(host) = open.get(entropy as usize % open.len().max(1)) {
+        let writers: Vec<usize> = (0..self.hosts.len()).filter(|h| self.takes_writes(*h)).collect();
+        if let Some(host) = writers.get(entropy as usize % writers.len().max(1)) {
             self.write(*host);
         }
     }
 
-    /// One write of a client on this host.
     pub fn write(&mut self, host: usize) {
         let h = &mut self.hosts[host];
         let Some(process) = h.process.as_mut().filter(|p| p.waiting.len() < MAX_WAITING_IN_LOG) else { return };
@@ -596,10 +592,9 @@ impl World {
         }
     }
 
-    /// Sends an operator's order to an agent.
-    pub fn order(&mut self, host: usize, order: OperatorCommand) {
+    pub fn order(&mut self, host: usize, command: OperatorCommand) {
         let incarnation = self.hosts[host].agent.incarnation;
-        self.answer(host, incarnation, Event::Ordered(order));
+        self.answer(host, incarnation, Event::Ordered(command));
     }
 
     pub fn rest(&mut self, host: usize) {
@@ -657,17 +652,17 @@ impl World {
             },
             Action::Release { epoch } => Request::Release { epoch },
             Action::Depose { epoch, unchanged } => Request::Depose { epoch, unchanged },
-            Action::UpdateRecord(amendment) => {
-                self.note_force(host, &amendment);
-                Request::Amend(Box::new(amendment))
+            Action::UpdateRecord(update) => {
+                self.note_force(host, &update);
+                Request::Amend(Box::new(update))
             }
             Action::PublishReport { report, seen, record } => Request::Tell { report: Box::new(report), seen, record },
         };
         self.enqueue(Step::Request { host, incarnation, sent, request, answered: true });
     }
 
-    fn note_force(&mut self, _host: usize, amendment: &failover::RecordUpdate) {
-        if amendment.epoch.is_none() {
+    fn note_force(&mut self, _host: usize, update: &failover::RecordUpdate) {
+        if update.epoch.is_none() {
             self.ledger.forcing = true;
         }
     }

@@ -1,11 +1,11 @@
-//! The relay log of a replica that acknowledges writes: how much of it survives a crash, and its replay at the next start.
+//! A synchronous replica's relay log: how much of it survives a crash, and its replay at the next start.
 
 use failover::{Role, Task};
 
 use super::World;
 use super::server::{Disk, Process};
 
-/// What the synchronous replica does before it acknowledges a write.
+/// How the synchronous replica stores a write before it acknowledges it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Durability {
     /// It flushes its relay log.
@@ -46,7 +46,7 @@ impl World {
 }
 
 impl Disk {
-    /// The relay log of an ended process stays in its files.
+    /// Saves the relay log of an exited process to the disk.
     pub(super) fn keep_relay(&mut self, process: &Process) {
         if let (Some(relay), Some(copy)) = (&mut self.relay, &process.copy) {
             relay.clone_from(&copy.relay);

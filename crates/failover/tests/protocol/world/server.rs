@@ -19,7 +19,7 @@ pub struct Write {
     pub id: u32,
     /// Its index in [`Disk::log`] on every complete copy.
     pub place: usize,
-    /// Otherwise it is only in the tables, and has the identifier of its predecessor or of an empty log.
+    /// If false, the write is only in the tables, and has the GTID of its predecessor or of an empty log.
     pub logged: bool,
 }
 
@@ -29,7 +29,7 @@ impl Write {
     }
 }
 
-/// What survives the loss of power.
+/// The server state that survives a power loss.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     pub data: String,
@@ -42,7 +42,7 @@ pub struct Disk {
     pub altered: bool,
     pub out_of_space: bool,
     pub copies_from: Option<usize>,
-    /// Present while the relay log is marked as holding acknowledged writes: the part that the last process did not apply.
+    /// The unapplied part of the relay log, while that log is marked as holding acknowledged writes.
     pub relay: Option<Vec<Write>>,
 }
 
@@ -87,7 +87,7 @@ pub struct Copying {
     pub diverged: bool,
     /// Received and not applied.
     pub relay: Vec<Write>,
-    /// The stream that it is connected by.
+    /// The ID of its current stream.
     pub stream: Option<u32>,
 }
 
@@ -121,12 +121,11 @@ impl Process {
     }
 }
 
-/// Where a log ends.
 pub fn position(log: &[Write]) -> Position {
     log.last().map_or_else(Position::default, |w| {
         let server = u32::try_from(w.server).unwrap_or(u32::MAX) + 1;
-        let text = Gtid { server, sequence: w.sequence };
-        Position::at(text.server, text.sequence)
+        let gtid = Gtid { server, sequence: w.sequence };
+        Position::at(gtid.server, gtid.sequence)
     })
 }
 
@@ -162,14 +161,14 @@ impl Disk {
     }
 
     /// The process crashes. The engine may lose its last commit, although that was acknowledged.
-    pub fn end(&mut self, process: &Process, forgets: bool) {
+    pub fn end(&mut self, process: &Process, loses_last_commit: bool) {
         let unanswered = process.waiting.len();
         let committed = self.log.len() - unanswered;
-        let sure = if forgets { committed.saturating_sub(1) } else { committed };
-        self.engine = self.engine.max(sure);
+        let durable = if loses_last_commit { committed.saturating_sub(1) } else { committed };
+        self.engine = self.engine.max(durable);
     }
 
-    /// Whether the server starts.
+    /// Runs crash recovery, and returns whether the server starts.
     pub fn recover(&mut self, role: Role) -> bool {
         if role == Role::Replica {
             if self.altered && self.engine < self.log.len() {
@@ -217,7 +216,7 @@ pub fn local(disk: &Disk, process: Option<&Process>, acknowledging: u32, name: i
     LocalState { data: Some(disk.data.clone()), server, busy: process.is_some_and(|p| p.busy) }
 }
 
-/// What a task did besides changing the server.
+/// The result of a task.
 #[derive(Default)]
 pub struct Outcome {
     pub done: bool,

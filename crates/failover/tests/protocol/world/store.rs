@@ -10,7 +10,7 @@ use failover::{EtcdFacts, Event, Leader, Record, RecordUpdate, Report, WriteOutc
 pub struct Store {
     pub revision: u64,
     pub leader: Option<Leader>,
-    /// When the leader's lease may be ended.
+    /// The earliest time at which the leader's lease can expire.
     pub expires: Duration,
     pub record: Option<(Record, u64)>,
     pub reports: BTreeMap<String, (Report, u64)>,
@@ -21,7 +21,6 @@ pub struct Store {
     pub deposed: Option<(u64, Duration)>,
 }
 
-/// A request to etcd.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Request {
     Read,
@@ -120,11 +119,11 @@ impl Store {
                 }
                 Event::Released
             }
-            Request::Amend(amendment) => {
-                let RecordUpdate { record, expected_revision: seen, epoch, unchanged } = &**amendment;
-                let stands =
+            Request::Amend(update) => {
+                let RecordUpdate { record, expected_revision: seen, epoch, unchanged } = &**update;
+                let is_current =
                     self.record_revision() == *seen && self.epoch() == *epoch && self.reports_unchanged(unchanged);
-                Event::RecordUpdated(if stands {
+                Event::RecordUpdated(if is_current {
                     self.revision += 1;
                     self.record = Some((record.clone(), self.revision));
                     WriteOutcome::Done(self.revision)

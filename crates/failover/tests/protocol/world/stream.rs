@@ -11,9 +11,8 @@ pub struct Stream {
     pub semi: bool,
     /// The index of the next entry to send from the source's log.
     pub next: usize,
-    /// Sent and not received.
     pub flight: Vec<Write>,
-    /// Acknowledgements under way.
+    /// Acknowledgements in flight.
     pub acks: Vec<u64>,
     /// Whether the connection is still open at the source, and at the replica.
     pub source_end: bool,
@@ -26,9 +25,9 @@ impl World {
     }
 
     /// Whether a stream's packets pass the network and the source's firewall.
-    fn carries(&self, from: usize, to: usize, forth: bool) -> bool {
+    fn carries(&self, from: usize, to: usize, is_downstream: bool) -> bool {
         let admitted = self.hosts[from].admitted.contains(&super::name(to));
-        admitted && if forth { self.can_reach(from, to) } else { self.can_reach(to, from) }
+        admitted && if is_downstream { self.can_reach(from, to) } else { self.can_reach(to, from) }
     }
 
     fn works(&self, host: usize) -> bool {
@@ -84,8 +83,8 @@ impl World {
     }
 
     pub(super) fn flow(&mut self, id: u32) {
-        let Some(place) = self.stream(id).filter(|p| self.can_flow(&self.streams[*p])) else { return };
-        let stream = &mut self.streams[place];
+        let Some(position) = self.stream(id).filter(|p| self.can_flow(&self.streams[*p])) else { return };
+        let stream = &mut self.streams[position];
         if stream.source_end
             && let Some(process) = &self.hosts[stream.from].process
             && process.works()
@@ -114,9 +113,9 @@ impl World {
     }
 
     pub(super) fn acknowledge(&mut self, id: u32) {
-        let Some(place) = self.stream(id).filter(|p| self.can_acknowledge(&self.streams[*p])) else { return };
-        let up_to = self.streams[place].acks.remove(0);
-        let from = self.streams[place].from;
+        let Some(position) = self.stream(id).filter(|p| self.can_acknowledge(&self.streams[*p])) else { return };
+        let up_to = self.streams[position].acks.remove(0);
+        let from = self.streams[position].from;
         let Some(process) = &mut self.hosts[from].process else { return };
         let (done, waiting) = process.waiting.iter().partition(|w| w.sequence <= up_to);
         process.waiting = waiting;
@@ -127,17 +126,17 @@ impl World {
 
     /// Whether this end can detect the disconnect now, from a packet or by a timeout.
     fn can_notice(&self, stream: &Stream, source: bool) -> bool {
-        let (here, there) =
+        let (is_open, is_peer_open) =
             if source { (stream.source_end, stream.replica_end) } else { (stream.replica_end, stream.source_end) };
-        let silent = !self.carries(stream.from, stream.to, !source);
+        let is_blocked = !self.carries(stream.from, stream.to, !source);
         let drained = if source { stream.acks.is_empty() } else { stream.flight.is_empty() };
         let host = if source { stream.from } else { stream.to };
-        here && self.works(host) && (silent || (!there && drained))
+        is_open && self.works(host) && (is_blocked || (!is_peer_open && drained))
     }
 
     pub(super) fn notice(&mut self, id: u32, source: bool) {
-        let Some(place) = self.stream(id).filter(|p| self.can_notice(&self.streams[*p], source)) else { return };
-        let stream = &mut self.streams[place];
+        let Some(position) = self.stream(id).filter(|p| self.can_notice(&self.streams[*p], source)) else { return };
+        let stream = &mut self.streams[position];
         if source {
             stream.source_end = false;
         } else {
@@ -175,35 +174,35 @@ impl World {
     /// Enqueues all spontaneous steps that are possible now and not yet queued.
     pub fn enqueue_possible_steps(&mut self) {
         self.end_streams();
-        let mut wanted = Vec::new();
+        let mut possible = Vec::new();
         for stream in &self.streams {
             let id = stream.id;
             if self.can_flow(stream) {
-                wanted.push(Step::Flow { stream: id });
+                possible.push(Step::Flow { stream: id });
             }
             if self.can_acknowledge(stream) {
-                wanted.push(Step::Acknowledge { stream: id });
+                possible.push(Step::Acknowledge { stream: id });
             }
             for source in [false, true] {
                 if self.can_notice(stream, source) {
-                    wanted.push(Step::Notice { stream: id, source });
+                    possible.push(Step::Notice { stream: id, source });
                 }
             }
         }
         for host in 0..self.hosts.len() {
             if self.wants_to_connect(host).is_some() {
-                wanted.push(Step::Connect { host });
+                possible.push(Step::Connect { host });
             }
             if self.can_apply(host) {
-                wanted.push(Step::Apply { host });
+                possible.push(Step::Apply { host });
             }
         }
         if self.store.leader.is_some() {
-            wanted.push(Step::Expire);
+            possible.push(Step::Expire);
         }
-        for what in wanted {
-            if !self.ops.iter().any(|op| op.what == what) && !self.fresh.iter().any(|(w, _)| *w == what) {
-                self.enqueue(what);
+        for step in possible {
+            if !self.ops.iter().any(|op| op.what == step) && !self.fresh.iter().any(|(w, _)| *w == step) {
+                self.enqueue(step);
             }
         }
     }

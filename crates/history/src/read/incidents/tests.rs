@@ -9,18 +9,18 @@ use Kind::{
     HostUnreachable, MemberFailed, MemberRecovered, OutageEnded, OutageStarted, RoleAcquired,
 };
 
-/// The second, the kind, `HOST/COMPONENT`, and the index of the expected incident. The host of a role is its previous holder.
+/// The second, the kind, `HOST/COMPONENT`, and the expected incident's index. A role's host is its previous holder.
 type Row = (i64, Kind, &'static str, usize);
 
 fn entry(&(second, kind, subject, _): &Row) -> Entry {
     let (host, component) = subject.split_once('/').unwrap_or((subject, ""));
-    let named = |name: &str| (!name.is_empty()).then(|| name.to_owned());
+    let non_empty = |name: &str| (!name.is_empty()).then(|| name.to_owned());
     // The grouping ignores the code.
     let note = Note::new("history-member-failed");
-    let entry = Entry { component: named(component), ..Entry::new(second * 1000, kind, note.clone()) };
+    let entry = Entry { component: non_empty(component), ..Entry::new(second * 1000, kind, note.clone()) };
     match kind {
         Failover | RoleAcquired => Entry { note: note.with("from", host), ..entry }.on("successor"),
-        _ => Entry { host: named(host), ..entry },
+        _ => Entry { host: non_empty(host), ..entry },
     }
 }
 
@@ -34,7 +34,7 @@ fn assert_grouped(name: &str, rows: &[Row]) -> Vec<Incident> {
 }
 
 #[test]
-fn a_standing_fault_does_not_absorb_later_failures() {
+fn an_unresolved_incident_does_not_absorb_later_failures() {
     let cases: [(&str, &[Row]); 5] = [
         (
             "a lost backup host, and then a lost control plane node",
@@ -140,7 +140,7 @@ fn the_symptoms_of_one_failure_form_one_incident() {
 }
 
 #[test]
-fn a_host_that_is_lost_long_after_its_agent_resolves_both_incidents_when_it_returns() {
+fn a_returning_host_resolves_both_its_agent_and_host_incidents() {
     let rows = [
         (0, AgentUnresponsive, "a", 0),
         (600, HostUnreachable, "a", 1),
@@ -162,7 +162,7 @@ fn a_quick_boot_is_not_the_cause_of_the_loss_before_it() {
 }
 
 #[test]
-fn an_outage_during_a_command_is_not_blamed_on_a_failure_that_has_recovered() {
+fn an_outage_during_a_command_is_not_attributed_to_a_resolved_failure() {
     let lost: &[Row] = &[(10, HostUnreachable, "c", 0)];
     let returned: &[Row] = &[(10, HostUnreachable, "c", 0), (43, HostBooted, "c", 0), (47, HostReachable, "c", 0)];
     let recovered: &[Row] = &[(40, MemberFailed, "a/kubernetes", 0), (47, MemberRecovered, "a/kubernetes", 0)];
@@ -221,13 +221,13 @@ fn a_killed_command_does_not_hide_the_reason_for_a_failure() {
 }
 
 #[test]
-fn the_failures_of_a_running_host_end_when_it_is_renamed() {
+fn renaming_a_host_resolves_its_member_failures() {
     let incidents = assert_grouped("rename", &[(0, MemberFailed, "a/web", 0), (10, Kind::HostRemoved, "a", 0)]);
     assert_eq!(incidents[0].ended_ms, Some(10_000));
 }
 
 #[test]
-fn only_an_independent_service_outage_ends_the_planned_label() {
+fn only_an_independent_service_outage_makes_maintenance_unplanned() {
     let web =
         |second: i64| vec![(second, MemberFailed, "b/service/web", 0), (second + 1, OutageStarted, "/service/web", 0)];
     let outage = |subject: &'static str, end: i64| vec![(0, OutageStarted, subject, 0), (end, OutageEnded, subject, 0)];
@@ -241,9 +241,9 @@ fn only_an_independent_service_outage_ends_the_planned_label() {
         ("a replica is missing", vec![(6, MemberFailed, "b/replication", 0)], outage("/database", 8), true),
         ("another instance serves", vec![(6, MemberFailed, "b/service/web", 0)], vec![], true),
     ];
-    for (name, some, others, planned) in cases {
+    for (name, first_rows, more_rows, planned) in cases {
         let mut entries = vec![Entry { in_maintenance: true, ..entry(&(0, HostUnreachable, "a", 0)) }];
-        entries.extend(some.iter().chain(&others).map(entry));
+        entries.extend(first_rows.iter().chain(&more_rows).map(entry));
         entries.sort_by_key(|entry| entry.at_ms);
         let commands = causes::running_commands(&entries);
         let incidents = group(&mut entries, &commands, &Filter::default());

@@ -33,7 +33,7 @@ fn simulate(phases: &[(i64, World)], rows: Vec<Row>) -> (Simulation, Timeline) {
 #[test]
 fn downtime_is_measured_between_heartbeats() {
     let stall = |reason, after, end| vec![stopped(20, reason, after), started(end, "a")];
-    // What the recorders see, the heartbeats, and the seconds of downtime with their cause.
+    // The recorders' observations, the heartbeats, and the seconds of downtime with their cause.
     let cases = [
         ("unnoticed", vec![], stall(Stalled, 0, 23), Some((3, "stalled"))),
         ("stale views", vec![], stall(Stalled, 0, 28), Some((8, "stalled"))),
@@ -69,7 +69,7 @@ fn a_kill_stops_writes_before_the_lease_of_a_stopped_agent_expires() {
 }
 
 #[test]
-fn an_mtu_black_hole_between_the_address_and_the_writer_counts_from_its_start() {
+fn an_mtu_black_hole_between_vip_and_writer_is_downtime_from_its_start() {
     use wire::network::{IMPAIRED, Impairment};
     for (holder, fault, seconds) in
         [("b", Impairment::Mtu, 9), ("a", Impairment::Mtu, 5), ("b", Impairment::Loss(9), 5)]
@@ -87,7 +87,7 @@ fn an_mtu_black_hole_between_the_address_and_the_writer_counts_from_its_start() 
 }
 
 #[test]
-fn a_stall_is_shown_while_it_lasts() {
+fn an_ongoing_write_stall_is_shown() {
     let (cluster, _) = simulate(&[(3, HEALTHY), (5, DOWN)], vec![stopped(20, Stalled, 0)]);
     assert_eq!(cluster.lines(&[0, 1, 2]), ["20 outage-started database", "20 writer-stalled a"]);
 }
@@ -158,7 +158,7 @@ fn an_outage_and_its_failover_have_the_most_specific_cause() {
 }
 
 #[test]
-fn an_outage_is_never_its_own_cause() {
+fn an_unexplained_outage_has_an_unknown_cause() {
     let (_, Timeline { incidents, .. }) = simulate(&[(10, DOWN), (10, HEALTHY)], vec![]);
     assert_eq!(incidents[0].cause.note.code, "history-cause-unknown");
 }
@@ -173,7 +173,7 @@ fn a_failover_precedes_the_end_of_its_outage() {
 }
 
 #[test]
-fn a_quick_failover_is_blamed_on_the_former_primary() {
+fn a_quick_failover_is_attributed_to_the_former_primarys_failure() {
     let failed = |code| Event::MemberFailed { component: "replication".into(), reason: Some(Note::new(code)) };
     let rows = vec![
         (1, "a", Event::RoleHeld(crate::WRITER.into())),
@@ -187,7 +187,7 @@ fn a_quick_failover_is_blamed_on_the_former_primary() {
 }
 
 #[test]
-fn a_failover_after_a_lock_is_blamed_on_the_hang() {
+fn failover_cause_is_the_killed_server_not_the_earlier_lock() {
     let note = Note::new("history-server-killed");
     let rows = vec![
         (1, "a", Event::RoleHeld(crate::WRITER.into())),

@@ -50,8 +50,8 @@ impl<'a> Download<'a> {
                     return Ok(Vec::new());
                 }
                 Ok(response) if response.status() == 206 => return self.read_partial(response),
-                whole => {
-                    let mut stream = whole?.into_body().into_reader();
+                full_response => {
+                    let mut stream = full_response?.into_body().into_reader();
                     if io::copy(&mut stream.by_ref().take(self.offset), &mut io::sink())? < self.offset {
                         return Err(io::ErrorKind::UnexpectedEof.into());
                     }

@@ -16,7 +16,7 @@ pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(120);
 const FIRST_CONTACT_TIMEOUT: Duration = Duration::from_secs(15);
 /// How long later requests are retried: enough for a restart of the store, which must not discard a long upload.
 const OUTAGE_TIMEOUT: Duration = Duration::from_secs(120);
-/// For responses other than objects.
+/// The size limit for responses other than objects.
 const MAX_RESPONSE_BYTES: u64 = 16 << 20;
 const NAMESPACE: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
 
@@ -35,7 +35,7 @@ impl Default for RetryPolicy {
 }
 
 impl Store {
-    /// Repeats an operation until another attempt would not change its result, or the time is up.
+    /// Retries an operation after transient errors, until the time limit.
     pub(super) fn retry<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
         let limit = || self.retries.limit.lock().unwrap_or_else(PoisonError::into_inner);
         let mut backoff = Backoff::default();
@@ -47,7 +47,7 @@ impl Store {
                     return result;
                 }
             };
-            let requested = ErrorResponse::from_io(&error).and_then(|refused| refused.retry_after);
+            let requested = ErrorResponse::from_io(&error).and_then(|response| response.retry_after);
             let allowed = if requested.is_some() && !limit().is_zero() { self.retries.outage } else { *limit() };
             let Some(pause) = backoff.next_pause(allowed, requested) else {
                 *limit() = Duration::ZERO;
@@ -113,15 +113,15 @@ impl std::error::Error for ErrorResponse {}
 impl fmt::Display for ErrorResponse {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "it answered {}", self.status)?;
-        let said = [&self.code, &self.message].into_iter().filter(|t| !t.is_empty());
-        said.enumerate().try_for_each(|(i, text)| write!(f, "{}{text}", if i == 0 { " " } else { ": " }))
+        let parts = [&self.code, &self.message].into_iter().filter(|t| !t.is_empty());
+        parts.enumerate().try_for_each(|(i, text)| write!(f, "{}{text}", if i == 0 { " " } else { ": " }))
     }
 }
 
 impl From<ErrorResponse> for io::Error {
-    fn from(refused: ErrorResponse) -> Self {
-        let kind = if refused.status == 404 { io::ErrorKind::NotFound } else { io::ErrorKind::Other };
-        Self::new(kind, refused)
+    fn from(response: ErrorResponse) -> Self {
+        let kind = if response.status == 404 { io::ErrorKind::NotFound } else { io::ErrorKind::Other };
+        Self::new(kind, response)
     }
 }
 

@@ -37,7 +37,7 @@ pub struct Store {
     /// The style that the store accepts, detected on first use.
     url_style: OnceLock<UrlStyle>,
     credentials: rusty_s3::Credentials,
-    /// With a slash at its end.
+    /// The key prefix, with a trailing slash.
     prefix: String,
     agent: ureq::Agent,
     retries: RetryPolicy,
@@ -55,18 +55,18 @@ impl Store {
         let (Some(access), Some(secret)) = (&credentials.access_key, &credentials.secret_key) else {
             return Err(Error::Noted(Note::new("backup-no-credentials")));
         };
-        let bad = |e: &dyn fmt::Display| Error::Damaged(format!("{endpoint} is not a valid S3 endpoint: {e}"));
-        let of = |style| {
-            let url = endpoint.parse().map_err(|e| bad(&e))?;
-            Bucket::new(url, style, bucket.to_owned(), region.to_owned()).map_err(|e| bad(&e))
+        let invalid = |e: &dyn fmt::Display| Error::Damaged(format!("{endpoint} is not a valid S3 endpoint: {e}"));
+        let with_style = |style| {
+            let url = endpoint.parse().map_err(|e| invalid(&e))?;
+            Bucket::new(url, style, bucket.to_owned(), region.to_owned()).map_err(|e| invalid(&e))
         };
         Ok(Self {
-            path: of(UrlStyle::Path)?,
-            hosted: of(UrlStyle::VirtualHost).ok(),
+            path: with_style(UrlStyle::Path)?,
+            hosted: with_style(UrlStyle::VirtualHost).ok(),
             url_style: OnceLock::new(),
             credentials: rusty_s3::Credentials::new(access.expose(), secret.expose()),
             prefix,
-            agent: net::web::client(RESPONSE_TIMEOUT, RESPONSE_TIMEOUT * 4, proxy).map_err(|e| bad(&e))?,
+            agent: net::web::client(RESPONSE_TIMEOUT, RESPONSE_TIMEOUT * 4, proxy).map_err(|e| invalid(&e))?,
             retries: RetryPolicy::default(),
         })
     }
@@ -79,8 +79,8 @@ impl Store {
             action.with_max_keys(1);
             let url = action.sign(SIGNED_FOR);
             // The actual request reports any other error.
-            let refused = self.attempt(|| self.agent.get(url.as_str()).call()).err();
-            let code = refused.as_ref().and_then(ErrorResponse::from_io).map(|r| r.code.as_str());
+            let error = self.attempt(|| self.agent.get(url.as_str()).call()).err();
+            let code = error.as_ref().and_then(ErrorResponse::from_io).map(|r| r.code.as_str());
             if code.is_some_and(|c| VIRTUAL_HOST_REQUIRED.contains(&c)) {
                 UrlStyle::VirtualHost
             } else {

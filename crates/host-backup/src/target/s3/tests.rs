@@ -1,4 +1,4 @@
-//! Tests the client against local mock stores that imitate how others differ from Amazon S3.
+//! Tests the client against local mock stores that imitate how other providers differ from Amazon S3.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -72,15 +72,15 @@ fn error(status: u16, code: &str, message: &str) -> MockResponse {
 fn store(answer: impl Fn(&Request, usize) -> MockResponse + Send + 'static) -> (Store, Arc<Mutex<Vec<Request>>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
-    let asked = Arc::new(Mutex::new(Vec::new()));
-    let heard = Arc::clone(&asked);
+    let requests = Arc::new(Mutex::new(Vec::new()));
+    let received = Arc::clone(&requests);
     std::thread::spawn(move || {
         for stream in listener.incoming() {
             let mut stream = stream.unwrap();
             let Some(request) = Request::read(&stream) else { continue };
-            let earlier = heard.lock().unwrap().iter().filter(|r: &&Request| r.method == request.method).count();
+            let earlier = received.lock().unwrap().iter().filter(|r: &&Request| r.method == request.method).count();
             let answer = answer(&request, earlier);
-            heard.lock().unwrap().push(request.clone());
+            received.lock().unwrap().push(request.clone());
             if let Some((status, headers, body)) = answer {
                 let length = if headers.contains("content-length") { 0 } else { body.len() };
                 let length = if length > 0 || !headers.contains("content-length") {
@@ -102,7 +102,7 @@ fn store(answer: impl Fn(&Request, usize) -> MockResponse + Send + 'static) -> (
         secret_key: Some(secret::Secret::new("secret".to_owned())),
     };
     let endpoint = format!("http://localhost:{port}");
-    (Store::new(&endpoint, "db", "lab/".to_owned(), "here", None, &credentials).unwrap(), asked)
+    (Store::new(&endpoint, "db", "lab/".to_owned(), "here", None, &credentials).unwrap(), requests)
 }
 
 const AMAZON: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
@@ -145,7 +145,7 @@ const COMPLETED: &str = "<CompleteMultipartUploadResult><ETag>x</ETag></Complete
 #[test]
 fn virtual_hosted_urls_are_used_if_the_store_requires_them() {
     for code in ["SecondLevelDomainForbidden", "PathStyleDomainForbidden"] {
-        let (store, asked) = store(move |request, _| {
+        let (store, requests) = store(move |request, _| {
             if request.host.starts_with("db.localhost") {
                 return if request.method == "GET" {
                     respond(200, &listing(AMAZON, &["lab/base/a.json"]))
@@ -157,15 +157,15 @@ fn virtual_hosted_urls_are_used_if_the_store_requires_them() {
         });
         assert_eq!(store.list("base/").unwrap(), ["base/a.json"]);
         store.write("base/b.json").unwrap().finish().unwrap();
-        let asked = asked.lock().unwrap();
-        assert_eq!(asked.iter().filter(|r| !r.host.starts_with("db.")).count(), 1, "it is asked once");
-        assert!(asked.last().unwrap().target.starts_with("/lab/base/b.json?"), "{asked:?}");
+        let requests = requests.lock().unwrap();
+        assert_eq!(requests.iter().filter(|r| !r.host.starts_with("db.")).count(), 1, "path style is tried once");
+        assert!(requests.last().unwrap().target.starts_with("/lab/base/b.json?"), "{requests:?}");
     }
 }
 
 #[test]
 fn uploads_have_the_md5_that_object_lock_requires() {
-    let (store, asked) = store(|request, _| {
+    let (store, requests) = store(|request, _| {
         let sum = base64::engine::general_purpose::STANDARD.encode(Md5::digest(&request.body));
         match request.method.as_str() {
             "PUT" if request.md5.as_ref() != Some(&sum) => error(
@@ -179,7 +179,7 @@ fn uploads_have_the_md5_that_object_lock_requires() {
     });
     store.write("base/a.json").unwrap().finish().unwrap();
     upload(&store).unwrap();
-    let puts = asked.lock().unwrap().iter().filter(|r| r.is("PUT", "X-Amz-SignedHeaders=content-md5")).count();
+    let puts = requests.lock().unwrap().iter().filter(|r| r.is("PUT", "X-Amz-SignedHeaders=content-md5")).count();
     assert_eq!(puts, 3, "an object and two parts");
 }
 
@@ -211,37 +211,37 @@ fn completion_is_retried_after_an_error_with_status_200() {
 
 #[test]
 fn a_failed_completion_reports_the_error_and_aborts_the_upload() {
-    let (mut store, asked) = store(|request, _| match request.method.as_str() {
+    let (mut store, requests) = store(|request, _| match request.method.as_str() {
         "POST" if request.target.contains("uploadId") => error(200, "InternalError", "Try again."),
         _ => in_parts(request),
     });
     store.retries.outage = Duration::from_secs(1);
     assert_eq!(upload(&store).unwrap_err().to_string(), "it answered 200 InternalError: Try again.");
-    assert!(asked.lock().unwrap().last().unwrap().is("DELETE", "uploadId=u1"));
+    assert!(requests.lock().unwrap().last().unwrap().is("DELETE", "uploadId=u1"));
 }
 
 #[test]
 fn an_upload_succeeds_if_only_the_completion_response_was_lost() {
-    for whole in [true, false] {
+    for is_stored in [true, false] {
         let (store, _) = store(move |request, earlier| match request.method.as_str() {
             "POST" if request.target.contains("uploadId") && earlier == 1 => None,
             "POST" if request.target.contains("uploadId") => {
                 error(404, "NoSuchUpload", "The specified upload does not exist.")
             }
-            "HEAD" if whole => Some((200, "content-length: 17825792\r\n".to_owned(), String::new())),
+            "HEAD" if is_stored => Some((200, "content-length: 17825792\r\n".to_owned(), String::new())),
             "HEAD" => respond(404, ""),
             _ => in_parts(request),
         });
         match upload(&store) {
-            Ok(()) => assert!(whole),
-            Err(error) => assert!(!whole && error.to_string().contains("NoSuchUpload"), "{error}"),
+            Ok(()) => assert!(is_stored),
+            Err(error) => assert!(!is_stored && error.to_string().contains("NoSuchUpload"), "{error}"),
         }
     }
 }
 
 #[test]
 fn old_interrupted_uploads_of_this_host_are_aborted() {
-    let (store, asked) = store(|request, _| {
+    let (store, requests) = store(|request, _| {
         if !request.is("GET", "uploads=") {
             return in_parts(request);
         }
@@ -256,14 +256,14 @@ fn old_interrupted_uploads_of_this_host_are_aborted() {
     });
     // 2026-11-20 14:05 UTC.
     store.abort_stale_uploads(&|name| name == "mine", 1_795_183_500).unwrap();
-    let asked = asked.lock().unwrap();
-    let taken: Vec<_> = asked.iter().filter(|r| r.method == "DELETE").map(|r| r.target.as_str()).collect();
-    assert!(taken.len() == 1 && taken[0].contains("uploadId=old"), "{taken:?}");
+    let requests = requests.lock().unwrap();
+    let aborted: Vec<_> = requests.iter().filter(|r| r.method == "DELETE").map(|r| r.target.as_str()).collect();
+    assert!(aborted.len() == 1 && aborted[0].contains("uploadId=old"), "{aborted:?}");
 }
 
 const RANGE: usize = super::download::RANGE as usize;
 
-/// Its period does not divide a range, so a wrong offset shows.
+/// The pattern's length does not divide the range size, so a wrong offset is detected.
 fn content(size: usize) -> String {
     "0123456".repeat(size / 7 + 1)[..size].to_owned()
 }

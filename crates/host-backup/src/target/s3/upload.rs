@@ -20,7 +20,7 @@ use super::{SIGNED_FOR, Store};
 const PART_BYTES: usize = 16 << 20;
 /// The part size grows by [`PART_BYTES`] after every this many parts.
 const PARTS_PER_SIZE: usize = 1000;
-/// An unfinished upload of this age is abandoned: none takes that long.
+/// An unfinished upload of this age counts as abandoned.
 const ABANDONED_AFTER_S: i64 = 2 * 86_400;
 
 pub(super) struct Upload<'a> {
@@ -83,7 +83,7 @@ impl<'a> Upload<'a> {
         })
     }
 
-    /// Whether the whole object is there.
+    /// Whether the store has the complete object.
     fn is_stored(&self) -> bool {
         let store = self.store;
         let url = store.bucket().head_object(Some(&store.credentials), &self.key).sign(SIGNED_FOR);
@@ -166,9 +166,9 @@ impl Store {
         self.send(|| self.agent.delete(url.as_str()).call()).map(|_| ())
     }
 
-    /// Aborts old interrupted uploads, whose parts are invisible but still billed. `own` reports whether this host
+    /// Aborts old interrupted uploads, whose parts are invisible but still billed. `is_own` reports whether this host
     /// writes the object of that name.
-    pub fn abort_stale_uploads(&self, own: &dyn Fn(&str) -> bool, now_s: i64) -> io::Result<()> {
+    pub fn abort_stale_uploads(&self, is_own: &dyn Fn(&str) -> bool, now_s: i64) -> io::Result<()> {
         // The bucket itself, as an object without a name.
         let mut action = self.bucket().get_object(Some(&self.credentials), "");
         action.query_mut().insert("uploads", "");
@@ -178,9 +178,9 @@ impl Store {
         for upload in body.split("<Upload>").skip(1) {
             let part = |name| element(upload, name);
             let (Some(key), Some(id)) = (part("Key"), part("UploadId")) else { continue };
-            let begun = part("Initiated").and_then(|t| OffsetDateTime::parse(t, &Rfc3339).ok());
-            let lost = begun.is_some_and(|t| now_s - t.unix_timestamp() > ABANDONED_AFTER_S);
-            if lost && key.strip_prefix(&self.prefix).is_some_and(own) {
+            let initiated = part("Initiated").and_then(|t| OffsetDateTime::parse(t, &Rfc3339).ok());
+            let is_abandoned = initiated.is_some_and(|t| now_s - t.unix_timestamp() > ABANDONED_AFTER_S);
+            if is_abandoned && key.strip_prefix(&self.prefix).is_some_and(is_own) {
                 self.abort(key, id)?;
             }
         }

@@ -27,7 +27,7 @@ use rustls::ClientConnection;
 use tempfile::TempDir;
 use wire::Verification;
 
-/// The library connects at once. The limit only ends the thread if it could not.
+/// The library connects at once. The timeout only ends the thread if that fails.
 const ACCEPT_TIMEOUT_MS: u16 = 30_000;
 /// The request for TLS is the beginning of the login packet: capabilities, packet size and character set, but no user.
 const TLS_REQUEST_LENGTH: usize = 32;
@@ -71,7 +71,8 @@ pub(super) fn connect(
     })
 }
 
-/// Other users cannot reach a socket in it. It is in memory if possible, so that a full disk does not fail the login.
+/// A directory for the socket that other users cannot access. It is in memory if possible, so that a full disk does not
+/// fail the login.
 fn private_directory() -> io::Result<TempDir> {
     let mut builder = tempfile::Builder::new();
     builder.prefix("quorate-").permissions(Permissions::from_mode(0o700));
@@ -104,7 +105,7 @@ fn accept(listener: UnixListener) -> io::Result<UnixStream> {
     }
 }
 
-/// Relays the login, and inserts the request for TLS. The library does not know of that packet, so its sequence numbers
+/// Relays the login, and inserts the request for TLS. The library is unaware of that packet, so its sequence numbers
 /// are one behind the server's. They start again with each command, so nothing needs to be changed after the login.
 fn log_in(client: &mut UnixStream, tls: &mut ClientConnection, server: &mut TcpStream) -> mysql::Result<()> {
     let (_, greeting) = read_packet(server)?;

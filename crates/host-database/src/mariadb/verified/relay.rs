@@ -71,11 +71,11 @@ fn wait(client: &UnixStream, server: &TcpStream, has_for_server: bool, has_for_c
         events.set(PollFlags::POLLOUT, writes);
         events
     };
-    let of_server = events(!has_for_client, has_for_server);
+    let server_events = events(!has_for_client, has_for_server);
     let mut sockets = vec![PollFd::new(client.as_fd(), events(!has_for_server, has_for_client))];
     // A closed socket is reported even without events, which would be a busy loop until the library reads.
-    if !of_server.is_empty() {
-        sockets.push(PollFd::new(server.as_fd(), of_server));
+    if !server_events.is_empty() {
+        sockets.push(PollFd::new(server.as_fd(), server_events));
     }
     match poll(&mut sockets, PollTimeout::NONE) {
         Ok(_) | Err(nix::Error::EINTR) => {}

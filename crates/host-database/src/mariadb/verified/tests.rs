@@ -1,4 +1,5 @@
-//! Logins at a TLS listener that speaks enough of the protocol to receive a password. `import::certificates` has real servers.
+//! Tests logins at a TLS listener that implements enough of the protocol to receive a password. `import::certificates`
+//! has real servers.
 
 use std::net::TcpListener;
 use std::sync::Arc;
@@ -27,9 +28,9 @@ fn new_ca(name: &str) -> Ca {
     CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap()
 }
 
-fn server_config(ca: &Ca, name: &str, until: i32) -> ServerConfig {
+fn server_config(ca: &Ca, name: &str, expiry_year: i32) -> ServerConfig {
     let (mut params, key) = (CertificateParams::new([name.to_owned()]).unwrap(), KeyPair::generate().unwrap());
-    params.not_after = rcgen::date_time_ymd(until, 1, 1);
+    params.not_after = rcgen::date_time_ymd(expiry_year, 1, 1);
     config_with(params.signed_by(&key, ca).unwrap().der().clone(), &key)
 }
 
@@ -58,7 +59,8 @@ fn greeting(offers_tls: bool) -> Vec<u8> {
     parts.concat()
 }
 
-/// Serves one session, demands the password itself, and answers every command with OK. Collects the client's packets.
+/// Serves one session, requests the cleartext password, and answers every command with OK. Collects the client's
+/// packets.
 fn serve(listener: &TcpListener, config: Option<ServerConfig>, packets: &mut Vec<Vec<u8>>) -> io::Result<()> {
     let mut receive = |mut stream: &mut dyn Read, expected: u8| {
         let (sequence, packet) = read_packet(&mut stream)?;
@@ -137,7 +139,7 @@ fn a_rejected_server_receives_only_the_request_for_tls() {
 }
 
 #[test]
-fn a_ca_certificate_on_the_server_is_described() {
+fn a_ca_certificate_used_as_server_certificate_gets_a_readable_error() {
     let (mut params, key) = (CertificateParams::default(), KeyPair::generate().unwrap());
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let config = config_with(params.self_signed(&key).unwrap().der().clone(), &key);
@@ -154,7 +156,7 @@ fn a_server_without_tls_receives_nothing() {
 }
 
 #[test]
-fn only_the_owner_can_enter_the_directory_of_the_socket() {
+fn the_socket_directory_has_mode_0700() {
     let directory = private_directory().unwrap();
     assert_eq!(directory.path().metadata().unwrap().permissions().mode() & 0o777, 0o700);
 }

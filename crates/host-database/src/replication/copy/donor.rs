@@ -1,4 +1,4 @@
-//! The donor's side of a clone. It serves only the other database hosts, one at a time.
+//! The donor's side of a clone. The donor serves only the other database hosts, one at a time.
 #![allow(clippy::disallowed_methods, reason = "host crates may start processes")]
 
 use std::io::{self, Read, Write};
@@ -50,7 +50,7 @@ pub fn serve_clone(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), 
     if !site.others().any(|a| a == peer) {
         return Err(Error::Damaged(format!("{peer} requested a data copy but is not a database host")));
     }
-    let through = || -> Result<Result<(), Error>, io::Error> {
+    let serve = || -> Result<Result<(), Error>, io::Error> {
         stream.set_read_timeout(Some(IO_TIMEOUT))?;
         stream.set_write_timeout(Some(IO_TIMEOUT))?;
         let connection = match trust.server_connection() {
@@ -77,9 +77,9 @@ pub fn serve_clone(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), 
             &mut tls,
             &Head::Coming { bytes: clone_size(&site.data_dir), estimate: data_size(&site.data_dir) },
         )?;
-        let other_end = tls.sock.try_clone()?;
-        other_end.set_read_timeout(Some(CHECK_INTERVAL))?;
-        let end = match stream_backup(&mut tls, &other_end)? {
+        let socket = tls.sock.try_clone()?;
+        socket.set_read_timeout(Some(CHECK_INTERVAL))?;
+        let end = match stream_backup(&mut tls, &socket)? {
             Ok(()) => End::Whole,
             Err(why) => End::Failed(why),
         };
@@ -88,19 +88,19 @@ pub fn serve_clone(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), 
         tls.conn.send_close_notify();
         tls.flush()?;
         // No other clone starts until the replica has replaced its data, or its host is lost.
-        rustix::net::sockopt::set_socket_keepalive(&other_end, true)?;
-        other_end.set_read_timeout(Some(super::receive::PREPARE_TIMEOUT))?;
-        let _ = other_end.peek(&mut [0]);
+        rustix::net::sockopt::set_socket_keepalive(&socket, true)?;
+        socket.set_read_timeout(Some(super::receive::PREPARE_TIMEOUT))?;
+        let _ = socket.peek(&mut [0]);
         Ok(match end {
             End::Whole => Ok(()),
             End::Failed(why) => Err(Error::Damaged(format!("mariabackup: {why}"))),
         })
     };
-    through().map_err(Error::file("sending a data copy to", peer.to_string()))?
+    serve().map_err(Error::file("sending a data copy to", peer.to_string()))?
 }
 
 /// Sends mariabackup's stream; the inner error is mariabackup's, the outer one the connection's.
-fn stream_backup(to: &mut impl Write, other_end: &TcpStream) -> io::Result<Result<(), String>> {
+fn stream_backup(to: &mut impl Write, socket: &TcpStream) -> io::Result<Result<(), String>> {
     let mut child = command::engine("mariabackup")
         .args(["--backup", "--stream=mbstream", "--target-dir=/tmp"])
         .stdin(Stdio::null())
@@ -111,7 +111,7 @@ fn stream_backup(to: &mut impl Write, other_end: &TcpStream) -> io::Result<Resul
     let out = child.stdout.take();
     let running = Mutex::new(Some(child.id()));
     let sent = std::thread::scope(|scope| {
-        scope.spawn(|| supervise_backup(&running, other_end));
+        scope.spawn(|| supervise_backup(&running, socket));
         let sent = out.map_or(Ok(()), |mut from| pump(&mut from, to));
         running.lock().unwrap_or_else(PoisonError::into_inner).take();
         sent
@@ -127,22 +127,22 @@ fn stream_backup(to: &mut impl Write, other_end: &TcpStream) -> io::Result<Resul
 
 /// Kills the backup if the receiver disconnects, which the backup would notice only at its next write. Also releases
 /// the commits that block it.
-fn supervise_backup(running: &Mutex<Option<u32>>, other_end: &TcpStream) {
+fn supervise_backup(backup_pid: &Mutex<Option<u32>>, socket: &TcpStream) {
     loop {
         // The receiver sends nothing during the backup, so a readable socket means that it has disconnected.
-        let is_connected = other_end.peek(&mut [0]).is_err_and(|error| {
+        let is_connected = socket.peek(&mut [0]).is_err_and(|error| {
             // `Interrupted` occurs when the agent resumes after it was suspended.
             matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut | io::ErrorKind::Interrupted)
         });
         // The child is reaped only after its PID is removed from `running`, so the PID cannot have been reused.
-        let running = running.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(pid) = *running else { return };
+        let backup_pid = backup_pid.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(pid) = *backup_pid else { return };
         if !is_connected {
             tracing::warn!("the host that requested the data copy disconnected");
             let _ = i32::try_from(pid).map(|pid| kill(Pid::from_raw(pid), Signal::SIGKILL));
             return;
         }
-        drop(running);
+        drop(backup_pid);
         if let Err(error) = release_blocking_commits() {
             tracing::warn!(trouble = %error, "cannot check whether pending commits are blocking the data copy");
         }
@@ -151,8 +151,8 @@ fn supervise_backup(running: &Mutex<Option<u32>>, other_end: &TcpStream) {
 
 /// Breaks a deadlock: the backup waits for in-flight commits, which with `onReplicaLoss: block` wait for a replica,
 /// which waits for the backup. The commits are completed, and their clients are disconnected without a result. After
-/// five seconds, the replica in the record has been given up or this host has been fenced, so no other host may become
-/// the primary without these commits.
+/// five seconds, the synchronous replica has been removed from the record or this host has been fenced, so no other
+/// host may become the primary without these commits.
 fn release_blocking_commits() -> Result<(), SessionError> {
     let mut session = Session::open(IO_TIMEOUT)?;
     let waiting = "SELECT ID FROM information_schema.PROCESSLIST \
@@ -180,7 +180,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refused_request_does_not_admit_the_next_one() {
+    fn a_refused_clone_request_does_not_release_the_donor_guard() {
         let first = DonorGuard::take().unwrap();
         assert!(DonorGuard::take().is_none());
         assert!(DonorGuard::take().is_none());

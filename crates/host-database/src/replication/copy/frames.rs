@@ -62,7 +62,6 @@ pub fn write_message(to: &mut impl Write, message: &impl Serialize) -> io::Resul
     to.flush()
 }
 
-/// Reads a JSON message from one frame.
 pub fn read_message<W: for<'de> Deserialize<'de>>(from: &mut impl Read) -> io::Result<W> {
     let mut buffer = Vec::new();
     let frame = read_frame(from, &mut buffer)?;

@@ -20,7 +20,6 @@ use crate::mariadb::Session;
 /// The first byte of a request for logs. Any other value requests a clone.
 pub(super) const LOGS_REQUEST: u8 = 1;
 
-/// Selects the logs to send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LogSelection {
@@ -45,7 +44,6 @@ impl LogSelection {
     }
 }
 
-/// Serves a request for logs.
 pub(super) fn serve_logs(to: &mut (impl Read + Write)) -> io::Result<()> {
     let wanted: LogSelection = read_message(to)?;
     let logs = match closed_logs() {
@@ -54,7 +52,7 @@ pub(super) fn serve_logs(to: &mut (impl Read + Write)) -> io::Result<()> {
     };
     write_message(to, &Head::Logs)?;
     for (log, path) in logs.into_iter().filter(|(log, _)| wanted.includes(log)) {
-        // The server has purged it meanwhile.
+        // The server may have purged the file meanwhile.
         let Ok(mut file) = File::open(path) else { continue };
         write_message(to, &Some(log))?;
         pump(&mut file, to)?;
@@ -122,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_missing_is_sent() {
+    fn log_selection_omits_old_and_already_archived_binlogs() {
         let log = |from_s: i64, sequence| Log { from_s, sequence, to_s: from_s + 100 };
         let wanted = LogSelection { since_s: 250, after: None };
         assert_eq!([100, 150, 200].map(|from_s| wanted.includes(&log(from_s, 1))), [false, true, true]);

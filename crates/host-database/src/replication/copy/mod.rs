@@ -1,5 +1,5 @@
-//! Clones another host's data. mariabackup copies it there while the server runs, and the agents transfer it over
-//! mutual TLS. It is then prepared here and replaces the old data, which is kept.
+//! Clones another host's data. mariabackup copies the data on the running donor, and the agents transfer it over mutual
+//! TLS. It is then prepared here and replaces the old data, which is kept.
 
 mod donor;
 mod frames;
@@ -20,7 +20,7 @@ pub use logs::{LogSelection, fetch_logs};
 pub use receive::receive;
 pub use swap::{repair, replace};
 
-/// Where a copy is received, inside the data directory, which may be a mount point.
+/// The directory that receives a clone. It is inside the data directory, which may be a mount point.
 const NEW: &str = ".quorate-new";
 /// Holds the data that the last clone replaced.
 pub(super) const OLD: &str = ".quorate-old";
@@ -51,7 +51,7 @@ pub fn remove_position(data: &Path) -> Result<(), Error> {
 /// The approximate size of a clone: the whole directory, except for the leftovers of other clones.
 fn clone_size(directory: &Path) -> u64 {
     let Ok(entries) = fs::read_dir(directory) else { return 0 };
-    let one = |entry: fs::DirEntry| {
+    let entry_size = |entry: fs::DirEntry| {
         let name = entry.file_name();
         match entry.file_type() {
             Ok(kind) if kind.is_dir() && name != NEW && name != OLD => clone_size(&entry.path()),
@@ -59,5 +59,5 @@ fn clone_size(directory: &Path) -> u64 {
             _ => 0,
         }
     };
-    entries.flatten().map(one).sum()
+    entries.flatten().map(entry_size).sum()
 }

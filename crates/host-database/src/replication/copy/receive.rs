@@ -20,7 +20,7 @@ use super::{Donor, NEW, POSITION, retention};
 use crate::replication::data_identity;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
-/// The wait for the next frame. The donor's server may be busy.
+/// The timeout for the next frame. The donor's server may be busy.
 const IO_TIMEOUT: Duration = Duration::from_secs(60);
 /// The timeout of `mariabackup --prepare`.
 pub(super) const PREPARE_TIMEOUT: Duration = Duration::from_secs(3600);
@@ -78,8 +78,8 @@ fn ensure_space(directory: &Path, bytes: u64) -> Result<(), Error> {
     if free >= needed {
         return Ok(());
     }
-    let (free, needed, place) = (free >> 20, needed >> 20, directory.display());
-    Err(Error::Damaged(format!("a copy needs {needed} MiB at {place}, and {free} MiB are free")))
+    let (free, needed, path) = (free >> 20, needed >> 20, directory.display());
+    Err(Error::Damaged(format!("a copy needs {needed} MiB at {path}, and {free} MiB are free")))
 }
 
 fn unpack(from: &mut impl Read, new: &Path) -> io::Result<End> {
@@ -125,7 +125,7 @@ fn prepare(new: &Path, data: &Path) -> Result<(), Error> {
     let path = new.join(POSITION);
     fs::write(&path, position.to_string()).map_err(Error::file("writing", path))?;
     data_identity::assign(new)?;
-    // These files tell Debian's packages the version of the data.
+    // Debian's packages read the version of the data from these files.
     for entry in fs::read_dir(data).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         if name == "mysql_upgrade_info" || (name.starts_with("debian-") && name.ends_with(".flag")) {
@@ -138,12 +138,12 @@ fn prepare(new: &Path, data: &Path) -> Result<(), Error> {
     Ok(())
 }
 
-fn chown_recursively(path: &Path, like: &fs::Metadata) -> io::Result<()> {
+fn chown_recursively(path: &Path, owner: &fs::Metadata) -> io::Result<()> {
     use std::os::unix::fs::{MetadataExt, lchown};
-    lchown(path, Some(like.uid()), Some(like.gid()))?;
+    lchown(path, Some(owner.uid()), Some(owner.gid()))?;
     if path.symlink_metadata()?.is_dir() {
         for entry in fs::read_dir(path)? {
-            chown_recursively(&entry?.path(), like)?;
+            chown_recursively(&entry?.path(), owner)?;
         }
     }
     Ok(())
@@ -184,7 +184,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_copys_position_is_read() {
+    fn the_gtid_is_parsed_from_mariabackup_binlog_info() {
         assert_eq!(gtid("bin.000003\t1512\t0-2-12\n"), Some(Position::at(2, 12)));
         assert_eq!(gtid("bin.000003\t1512\n"), None);
         assert_eq!(gtid(""), None);

@@ -27,13 +27,14 @@ pub(super) fn archive(data: &Path) -> io::Result<()> {
 /// Deletes generations, oldest first, until a quarter of the disk stays free after a clone of `needed` bytes.
 /// Deletes nothing if the clone would not fit even then.
 pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
-    let is_short = |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.scarce());
+    let is_low_on_space =
+        |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.scarce());
     let old = data.join(OLD);
     if disk().is_some_and(|disk| disk.free + clone_size(&old) < needed) {
         return Ok(());
     }
     let generations = entries(&old).0.into_iter().map(|(_, path)| path).chain(old.exists().then_some(old));
-    for path in generations.take_while(|_| disk().is_some_and(is_short)) {
+    for path in generations.take_while(|_| disk().is_some_and(is_low_on_space)) {
         fs::remove_dir_all(&path)?;
         record_repair(Some(COMPONENT), Note::new("history-replaced-data-deleted").with("path", path.display()));
     }

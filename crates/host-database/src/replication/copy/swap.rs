@@ -12,7 +12,7 @@ use host_system::Error;
 use super::{NEW, OLD};
 
 const MARKER: &str = "quorate-swap";
-/// Belongs to the filesystem, and is never moved.
+/// This directory belongs to the filesystem, and is never moved.
 const DISK: &str = "lost+found";
 
 const OUT: &str = "out";
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_marker_nothing_is_touched() {
+    fn repair_without_a_swap_marker_changes_nothing() {
         let dir = Dir::new("none");
         repair(&dir.0).unwrap();
         assert_eq!(fs::read_to_string(dir.0.join("ibdata1")).unwrap(), "old");

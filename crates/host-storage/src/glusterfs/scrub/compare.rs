@@ -20,9 +20,9 @@ use crate::glusterfs::temporary_mount::TemporaryMount;
 
 #[derive(PartialEq)]
 pub(super) enum Comparison {
-    /// Also if a brick lacks the path, which shows in the parent directory.
+    /// Also if a brick lacks the path: comparing the parent directory detects that.
     Equal,
-    /// It is being written or healed.
+    /// The path is being written or healed.
     Busy,
     Different(Replicas),
 }
@@ -41,14 +41,14 @@ fn is_internal(directory: &Path, name: &OsStr) -> bool {
 
 /// Visits every path of a brick, relative to its root.
 pub(super) fn walk(data: &Path, mut visit: impl FnMut(&Path, &Metadata) -> io::Result<()>) -> io::Result<()> {
-    let mut open = vec![PathBuf::new()];
-    while let Some(path) = open.pop() {
-        // Clients keep deleting files.
+    let mut pending = vec![PathBuf::new()];
+    while let Some(path) = pending.pop() {
+        // Clients may delete files during the walk.
         let Ok(metadata) = fs::symlink_metadata(data.join(&path)) else { continue };
         visit(&path, &metadata)?;
         if metadata.is_dir() {
             let names = fs::read_dir(data.join(&path)).into_iter().flatten().flatten().map(|entry| entry.file_name());
-            open.extend(names.filter(|name| !is_internal(&path, name)).map(|name| path.join(name)));
+            pending.extend(names.filter(|name| !is_internal(&path, name)).map(|name| path.join(name)));
         }
     }
     Ok(())
@@ -67,33 +67,36 @@ pub(super) fn has_pending(watch: &Watch, file: &Path) -> io::Result<bool> {
     Ok(false)
 }
 
-/// The file's hard link under its GlusterFS identifier, if that is intact.
+/// The file's GFID hard link, if that is intact.
 pub(super) fn own_handle(data: &Path, file: &Path) -> Option<PathBuf> {
     let handle = data.join(INTERNAL_PREFIX).join(handles::handle(file)?);
     (fs::symlink_metadata(&handle).ok()?.ino() == fs::symlink_metadata(file).ok()?.ino()).then_some(handle)
 }
 
 fn digest(file: &Path) -> io::Result<Digest> {
-    // A client may have replaced it with a link or a FIFO.
+    // A client may have replaced the file with a symlink or a FIFO.
     let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
     let mut file = File::from(rustix::fs::open(file, flags, Mode::empty())?);
     let hashed = hash::digest_reader(&mut file);
     let _ = fadvise(&file, 0, None, Advice::DontNeed);
     match hashed {
-        // A bad sector is damage to this copy, not a reason to stop.
+        // A bad sector marks this copy as damaged, and must not abort the scan.
         Err(error) if Errno::from_io_error(&error) == Some(Errno::IO) => Ok(unreadable()),
         hashed => hashed.map(|(digest, _)| digest),
     }
 }
 
 impl MountedSet {
-    /// `user` keeps the mount points of concurrent users apart.
+    /// `user` names a subdirectory for the mount points, so that concurrent callers do not collide.
     pub fn mount(watch: &Watch, user: &str) -> io::Result<Self> {
         let points = Path::new("/run/quorate-brick/scrub").join(user);
-        let mount = |place| Ok((place, TemporaryMount::of_brick(place, &points.join(subvolume(place)))?));
+        let mount = |position| Ok((position, TemporaryMount::of_brick(position, &points.join(subvolume(position)))?));
         let peers: Result<BTreeMap<_, _>, String> = watch.peers().into_iter().map(mount).collect();
         let peers = peers.map_err(io::Error::other)?;
-        peers.iter().try_for_each(|(place, peer)| peer.wait_for(&[subvolume(*place)])).map_err(io::Error::other)?;
+        peers
+            .iter()
+            .try_for_each(|(position, peer)| peer.wait_for(&[subvolume(*position)]))
+            .map_err(io::Error::other)?;
         let (own, data) = (watch.place().ok_or(ErrorKind::NotFound)?, fs::canonicalize(watch.directory.join(DATA))?);
         Ok(Self { watch: watch.clone(), own, data, points, peers })
     }
@@ -101,7 +104,7 @@ impl MountedSet {
     /// Fails if a brick is disconnected.
     pub fn compare(&self, path: &Path) -> io::Result<Comparison> {
         self.compare_copies(path).or_else(|error| {
-            let reached = self.peers.iter().try_for_each(|(place, peer)| peer.reaches(&[subvolume(*place)]));
+            let reached = self.peers.iter().try_for_each(|(position, peer)| peer.reaches(&[subvolume(*position)]));
             reached.map_err(io::Error::other)?;
             if [ErrorKind::NotFound, ErrorKind::NotADirectory].contains(&error.kind()) {
                 return Ok(Comparison::Equal);
@@ -113,16 +116,17 @@ impl MountedSet {
 
     fn compare_copies(&self, path: &Path) -> io::Result<Comparison> {
         let local = self.data.join(path);
-        // Clients control the symbolic links in a brick, and repairs run as root.
+        // Do not follow symlinks: clients control them, and repairs run as root.
         if let Some(parent) = local.parent()
             && fs::canonicalize(parent)? != parent
         {
             return Ok(Comparison::Equal);
         }
         let changed = || fs::symlink_metadata(&local).map(|it| (it.ino(), it.ctime(), it.ctime_nsec()));
-        let roots = || self.peers.iter().map(|(place, peer)| (*place, &peer.point)).chain([(self.own, &self.data)]);
+        let roots =
+            || self.peers.iter().map(|(position, peer)| (*position, &peer.point)).chain([(self.own, &self.data)]);
         let before = changed()?;
-        let replicas = roots().map(|(place, root)| Ok((place, self.read(place, root, path)?)));
+        let replicas = roots().map(|(position, root)| Ok((position, self.read(position, root, path)?)));
         let replicas = replicas.collect::<io::Result<Replicas>>()?;
         if classify(&replicas[&self.own], &replicas, false) == Verdict::Equal {
             return Ok(Comparison::Equal);
@@ -135,7 +139,7 @@ impl MountedSet {
         Ok(if changed()? == before { Comparison::Different(replicas) } else { Comparison::Busy })
     }
 
-    fn read(&self, place: usize, root: &Path, path: &Path) -> io::Result<Replica> {
+    fn read(&self, position: usize, root: &Path, path: &Path) -> io::Result<Replica> {
         let file = root.join(path);
         let metadata = fs::symlink_metadata(&file)?;
         if metadata.is_dir() {
@@ -144,12 +148,12 @@ impl MountedSet {
             names.retain(|name| !is_internal(path, name));
             return Ok(Replica { names: Some(names), ..Replica::default() });
         }
-        let inode = if place == self.own { self.local_inode(&file) } else { Some(metadata.ino()) };
-        let has_content = metadata.is_file() && !self.watch.arbiters.contains(&place);
+        let inode = if position == self.own { self.local_inode(&file) } else { Some(metadata.ino()) };
+        let has_content = metadata.is_file() && !self.watch.arbiters.contains(&position);
         Ok(Replica { names: None, inode, digest: has_content.then(|| digest(&file)).transpose()? })
     }
 
-    /// A mount shows the second half of the identifier as the inode number.
+    /// A mount reports the second half of the GFID as the inode number.
     fn local_inode(&self, file: &Path) -> Option<u64> {
         let mut id = [0; 16];
         own_handle(&self.data, file)?;

@@ -1,7 +1,7 @@
-//! Finds and repairs copies that differ without GlusterFS knowing: files changed directly on a brick, and bit rot.
+//! Finds and repairs differences between copies that GlusterFS does not detect: direct edits on a brick, and bit rot.
 //!
-//! Scans add suspects to a list on the system disk. A suspect that shows the same difference twice is reported, and the
-//! other bricks then examine it too. Content is overwritten only after its own brick has saved it and agreed.
+//! Scans add suspect paths to a list on the system disk. A suspect that shows the same difference twice is reported,
+//! and the other bricks then examine it too. A copy is overwritten only after its own brick has saved ("conceded") it.
 
 mod compare;
 mod repair;
@@ -40,7 +40,7 @@ const CHANGE_SCAN_INTERVAL: Duration = Duration::from_secs(30);
 const FULL_SCAN_INTERVAL_S: i64 = 7 * 86_400;
 /// A file that changed more recently is left to the next scan.
 const MIN_FILE_AGE_S: i64 = 3;
-/// Work beyond this burst takes a tenth of the time.
+/// After working this long, a scan is throttled to a tenth of the time.
 const BURST: Duration = Duration::from_secs(3);
 /// Suspects per round, which bounds the size of a report.
 const BATCH_SIZE: usize = 300;
@@ -70,14 +70,14 @@ fn divergence_note(watch: &Watch, count: usize, paths: impl Iterator<Item = Path
 }
 
 impl Summary {
-    /// Only root sees the names.
+    /// The paths are included only for root, which can read the suspects.
     pub fn note(&self, watch: &Watch) -> Option<Note> {
         let paths = self.divergent.iter().filter_map(|key| suspect(key));
         (!self.divergent.is_empty()).then(|| divergence_note(watch, self.divergent.len(), paths))
     }
 }
 
-/// Differences are expected while a brick is offline or healing.
+/// The configuration, if the bricks are in sync. Differences are expected while a brick is offline or healing.
 fn when_in_sync() -> Option<Watch> {
     peers::local().filter(|report| report.in_sync).and_then(|_| read_config(BRICK_DIR).ok())
 }
@@ -122,7 +122,7 @@ pub(super) fn start() {
         let is_recent =
             read::<i64>(Path::new(ALL_SCANNED)).is_some_and(|at| (0..FULL_SCAN_INTERVAL_S).contains(&(now - at)));
         // The data bricks compare the arbiter's entries too.
-        if is_recent || watch.place().is_some_and(|place| watch.arbiters.contains(&place)) {
+        if is_recent || watch.place().is_some_and(|position| watch.arbiters.contains(&position)) {
             return Ok(());
         }
         scan(watch, "all", |_, _| true).and_then(|()| publish(ALL_SCANNED, &now).map_err(io::Error::other))
@@ -144,7 +144,7 @@ pub(super) fn start() {
 }
 
 fn peer_summaries(watch: &Watch) -> BTreeMap<usize, Summary> {
-    watch.peers().into_iter().filter_map(|place| Some((place, peers::fetch(watch, place)?.scrub))).collect()
+    watch.peers().into_iter().filter_map(|position| Some((position, peers::fetch(watch, position)?.scrub))).collect()
 }
 
 /// Runs until no suspect is left or healing begins.
@@ -165,7 +165,7 @@ fn resolve_suspects(watch: &Watch) -> io::Result<()> {
     }
     let (set, mut previous) = (MountedSet::mount(watch, "suspects")?, BTreeMap::new());
     while !batch().is_empty() && when_in_sync().as_ref() == Some(watch) {
-        let (begun, peers, before, mut now) =
+        let (started, peers, before, mut summary) =
             (Instant::now(), peer_summaries(watch), Summary::load(), Summary::default());
         for path in batch() {
             let (comparison, key) = (set.compare(&path)?, key(&path));
@@ -176,23 +176,23 @@ fn resolve_suspects(watch: &Watch) -> io::Result<()> {
                     continue;
                 }
                 Comparison::Different(replicas) if is_stable => {
-                    now.divergent.insert(key);
+                    summary.divergent.insert(key);
                     match resolve(&set, &path, replicas, &peers) {
-                        Ok(conceded) => now.conceded.extend(conceded),
+                        Ok(conceded) => summary.conceded.extend(conceded),
                         Err(error) => tracing::warn!(%error, ?path, "cannot repair the copies"),
                     }
                 }
-                _ => now.divergent.extend(before.divergent.get(&key).cloned()),
+                _ => summary.divergent.extend(before.divergent.get(&key).cloned()),
             }
             previous.insert(path, comparison);
         }
-        publish(SUMMARY, &now).map_err(io::Error::other)?;
-        sleep(ROUND_INTERVAL + begun.elapsed().saturating_sub(BURST) * 9);
+        publish(SUMMARY, &summary).map_err(io::Error::other)?;
+        sleep(ROUND_INTERVAL + started.elapsed().saturating_sub(BURST) * 9);
     }
     Ok(())
 }
 
-/// Does this brick's part of a repair. Returns the version that it concedes.
+/// Does this brick's part of a repair. Returns the version that it has saved and allows to be overwritten.
 fn resolve(
     set: &MountedSet,
     path: &Path,
@@ -202,16 +202,16 @@ fn resolve(
     let own = &replicas[&set.own];
     match (classify(own, replicas, repair::was_edited_directly(&set.data.join(path))), &own.digest) {
         (Verdict::Damaged, Some(digest)) => return set.save(path, digest).map(|()| Some(version(path, digest))),
-        (Verdict::EntriesMissing(places), _) => set.heal_entries(path, &places)?,
+        (Verdict::EntriesMissing(positions), _) => set.heal_entries(path, &positions)?,
         (Verdict::Foreign, _) => set.move_out(path).and_then(|()| path.parent().map_or(Ok(()), add_suspect))?,
-        (Verdict::ContentDiffers(places), _) => {
-            let has_conceded = |place: &usize| {
-                let copy = peers.get(place).zip(replicas[place].digest.as_ref());
+        (Verdict::ContentDiffers(positions), _) => {
+            let has_conceded = |position: &usize| {
+                let copy = peers.get(position).zip(replicas[position].digest.as_ref());
                 copy.is_some_and(|(peer, digest)| peer.conceded.contains(&version(path, digest)))
             };
-            // Any copy that is not marked can become the source.
-            if places.iter().all(has_conceded) {
-                places.into_iter().try_for_each(|place| set.heal_content(path, place))?;
+            // Wait for all bricks, because self-heal may choose any unblamed copy as its source.
+            if positions.iter().all(has_conceded) {
+                positions.into_iter().try_for_each(|position| set.heal_content(path, position))?;
             }
         }
         _ => {}
@@ -245,13 +245,14 @@ pub fn verify() -> Result<(), Error> {
 }
 
 /// Overwrites the other copies of a file, or of a directory's list of entries, with the local one.
-pub fn keep_copy(typed: &Path) -> Result<(), Error> {
+pub fn keep_copy(given_path: &Path) -> Result<(), Error> {
     let set = mount_for_operator()?;
-    let path = typed.strip_prefix(&set.data).or_else(|_| typed.strip_prefix("/")).unwrap_or(typed);
+    let path = given_path.strip_prefix(&set.data).or_else(|_| given_path.strip_prefix("/")).unwrap_or(given_path);
     let is_inside = path.components().all(|part| matches!(part, Component::Normal(_)));
-    let comparison = is_inside.then(|| set.compare(path)).transpose().map_err(Error::file("cannot compare", typed))?;
+    let comparison =
+        is_inside.then(|| set.compare(path)).transpose().map_err(Error::file("cannot compare", given_path))?;
     let Some(Comparison::Different(replicas)) = comparison else {
-        return Err(Error::Noted(Note::new("brick-not-divergent").with("path", typed.display())));
+        return Err(Error::Noted(Note::new("brick-not-divergent").with("path", given_path.display())));
     };
     let own = &replicas[&set.own];
     let healed = if set.watch.arbiters.contains(&set.own) {
@@ -260,9 +261,9 @@ pub fn keep_copy(typed: &Path) -> Result<(), Error> {
         set.heal_entries(path, &places(&replicas, |other| other != own))
     } else if replicas.values().all(|other| other.inode == own.inode) {
         let others = places(&replicas, |other| other.digest.is_some() && other != own);
-        others.into_iter().try_for_each(|place| set.heal_content(path, place))
+        others.into_iter().try_for_each(|position| set.heal_content(path, position))
     } else {
-        return Err(Error::Noted(refill::command_note("brick-file-replaced").with("path", typed.display())));
+        return Err(Error::Noted(refill::command_note("brick-file-replaced").with("path", given_path.display())));
     };
-    healed.map_err(Error::file("cannot repair", typed))
+    healed.map_err(Error::file("cannot repair", given_path))
 }

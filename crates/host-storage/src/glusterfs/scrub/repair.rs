@@ -16,7 +16,7 @@ use crate::glusterfs::changelog::{INDEX, waiting};
 use crate::glusterfs::refill::PRESERVED_PREFIX;
 use crate::glusterfs::temporary_mount::TemporaryMount;
 
-/// GlusterFS's own index entries are empty.
+/// The content of the index entries that Quorate adds. GlusterFS's own entries are empty.
 const INDEX_MARK: &str = "quorate";
 /// The delay between a client's timestamp and the write on the brick, including clock skew.
 const WRITE_DELAY: Duration = Duration::from_secs(1);
@@ -29,8 +29,8 @@ pub(super) fn was_edited_directly(file: &Path) -> bool {
         // A version byte and flags, then ctime, mtime and atime as seconds and nanoseconds.
         let mut times = [0; 57];
         lgetxattr(file, "trusted.glusterfs.mdata", &mut times).ok()?;
-        let field = |at: usize| times[at..].first_chunk().copied().map(u64::from_be_bytes);
-        let time = |at| Duration::from_secs(field(at)?).checked_add(Duration::from_nanos(field(at + 8)?));
+        let field = |offset: usize| times[offset..].first_chunk().copied().map(u64::from_be_bytes);
+        let time = |offset| Duration::from_secs(field(offset)?).checked_add(Duration::from_nanos(field(offset + 8)?));
         let modified = fs::symlink_metadata(file).ok()?.modified().ok()?;
         let delay = modified.duration_since(UNIX_EPOCH).ok()?.checked_sub(time(9)?.max(time(25)?))?;
         Some(delay > WRITE_DELAY && modified.elapsed().ok()? < MAX_EDIT_AGE)
@@ -72,23 +72,23 @@ impl MountedSet {
         handle.map_or(Ok(()), fs::remove_file)
     }
 
-    pub fn heal_entries(&self, directory: &Path, places: &[usize]) -> io::Result<()> {
+    pub fn heal_entries(&self, directory: &Path, positions: &[usize]) -> io::Result<()> {
         let set = TemporaryMount::of_set(&self.points.join("set")).map_err(io::Error::other)?;
         let all: Vec<_> = self.watch.peers().into_iter().chain([self.own]).map(subvolume).collect();
         set.wait_for(&all).map_err(io::Error::other)?;
-        tracing::warn!(?directory, ?places, "healing the entries of a directory");
-        places.iter().try_for_each(|place| set.blame(&subvolume(*place), directory))
+        tracing::warn!(?directory, places = ?positions, "healing the entries of a directory");
+        positions.iter().try_for_each(|position| set.blame(&subvolume(*position), directory))
     }
 
-    /// Records on the local copy that the brick at `place` has missed a write.
-    pub fn heal_content(&self, path: &Path, place: usize) -> io::Result<()> {
-        let (file, name) = (self.data.join(path), format!("trusted.afr.{}", subvolume(place)));
+    /// Records on the local copy that the brick at `position` has missed a write.
+    pub fn heal_content(&self, path: &Path, position: usize) -> io::Result<()> {
+        let (file, name) = (self.data.join(path), format!("trusted.afr.{}", subvolume(position)));
         let handle = own_handle(&self.data, &file).ok_or(ErrorKind::NotFound)?;
         let mut counters = [0; 12];
         let _ = lgetxattr(&handle, &name, &mut counters);
         counters[3] |= 1;
         lsetxattr(&handle, &name, &counters, XattrFlags::empty())?;
-        tracing::warn!(?path, place, "healing the content of a file");
+        tracing::warn!(?path, place = position, "healing the content of a file");
         add_to_index(&self.data.join(INDEX).join(handle.file_name().unwrap_or_default()))
     }
 }
@@ -100,7 +100,7 @@ fn add_to_index(entry: &Path) -> io::Result<()> {
     }
 }
 
-/// The brick caches which files are in its index, so it may leave behind entries that it did not add.
+/// Removes Quorate's index entries for healed files. The brick caches its index, so it may not remove them itself.
 pub(super) fn clean_index(watch: &Watch) -> io::Result<()> {
     let data = watch.directory.join(DATA);
     for id in waiting(&data) {

@@ -10,9 +10,9 @@ use wire::registry::Digest;
 pub(super) struct Replica {
     /// The entries of a directory.
     pub names: Option<BTreeSet<OsString>>,
-    /// GlusterFS's inode number of any other file. `None` if the file was not created through GlusterFS.
+    /// GlusterFS's inode number of a non-directory. `None` if the file was not created through GlusterFS.
     pub inode: Option<u64>,
-    /// The content of a regular file. An arbiter has none.
+    /// The digest of a regular file's content. An arbiter has none.
     pub digest: Option<Digest>,
 }
 
@@ -33,7 +33,7 @@ pub(super) enum Verdict {
     Undecided,
 }
 
-/// The digest of a copy that fails with an I/O error. Such a copy has no vote.
+/// The placeholder digest of a copy that fails with an I/O error. Such a copy has no vote.
 pub(super) fn unreadable() -> Digest {
     Digest::new([0; 32])
 }
@@ -44,7 +44,7 @@ fn majority<T: PartialEq + Copy>(values: impl Iterator<Item = T>) -> Option<T> {
 }
 
 pub(super) fn places(replicas: &Replicas, matches: impl Fn(&Replica) -> bool) -> Vec<usize> {
-    replicas.iter().filter(|(_, replica)| matches(replica)).map(|(place, _)| *place).collect()
+    replicas.iter().filter(|(_, replica)| matches(replica)).map(|(position, _)| *position).collect()
 }
 
 /// `edited`: the local file was modified without GlusterFS, which breaks a tie.
@@ -66,7 +66,7 @@ pub(super) fn classify(own: &Replica, replicas: &Replicas, edited: bool) -> Verd
     match &own.digest {
         _ if digests().min() == digests().max() => Verdict::Equal,
         None => Verdict::Undecided,
-        Some(digest) if agreed.map_or(edited, |most| most != digest) => Verdict::Damaged,
+        Some(digest) if agreed.map_or(edited, |majority_digest| majority_digest != digest) => Verdict::Damaged,
         Some(_) => Verdict::ContentDiffers(places(replicas, |it| it.digest.is_some() && it.digest != own.digest)),
     }
 }
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_copy_is_condemned_only_by_a_majority_or_by_a_direct_edit() {
+    fn a_copy_is_damaged_only_if_outvoted_or_edited_directly() {
         let file = |inode, byte| Replica { names: None, inode: Some(inode), digest: Some(Digest::new([byte; 32])) };
         let arbiter = || Replica { inode: Some(1), ..Replica::default() };
         let dir =

@@ -1,4 +1,4 @@
-//! The regular expression functions that both servers have, but with other arguments.
+//! The regular expression functions that both servers have, but with different arguments.
 
 use std::ops::Range;
 
@@ -40,7 +40,7 @@ fn rewrite_replacement(statement: &mut Statement<'_>, argument: Range<usize>) ->
         return Some(false);
     }
     if has_introducer {
-        // MariaDB loses the backslashes of a string with an introducer, which only ASCII can do without.
+        // MariaDB loses the backslashes of a string with an introducer. The introducer can be dropped only for ASCII.
         literal.is_ascii().then(|| statement.replace(argument.start, ""))?;
     }
     statement.replace(last, &converted);

@@ -32,7 +32,7 @@ fn statements<'p>(plan: &'p Plan, user: &str) -> Vec<&'p str> {
 }
 
 #[test]
-fn privileges_end_at_the_imported_schemas() {
+fn privileges_are_limited_to_the_imported_schemas() {
     let cases: [(&[&str], &[&str]); 7] = [
         (&[ON_SHOP], &["ALL PRIVILEGES ON `shop`.*"]),
         (
@@ -66,7 +66,7 @@ fn privileges_end_at_the_imported_schemas() {
 }
 
 #[test]
-fn system_unrelated_and_declared_accounts_are_left_out() {
+fn system_unrelated_and_declared_accounts_are_skipped() {
     let all = ["GRANT ALL PRIVILEGES ON *.* TO a"];
     let names =
         [("root", "localhost"), ("mysql.sys", "localhost"), ("quorate_agent", "%"), ("", "%"), ("shop", "10.%")];
@@ -78,14 +78,14 @@ fn system_unrelated_and_declared_accounts_are_left_out() {
 }
 
 #[test]
-fn an_existing_account_gains_only_the_imported_schemas() {
+fn an_existing_account_only_gains_privileges_on_imported_schemas() {
     let app = account("app", "%", &["GRANT SELECT, PROCESS ON *.* TO a"]);
     let plan = import(vec![app], &[("app", "%")], &Options::default());
     assert_eq!(statements(&plan, "app"), ["GRANT SELECT ON `shop`.* TO `app`@`%`"]);
 }
 
 #[test]
-fn only_native_hashes_carry_over_and_none_is_reported() {
+fn only_native_password_hashes_are_imported_and_hashes_are_redacted() {
     let native = Account { clauses: "REQUIRE SSL".into(), is_locked: true, ..account("app", "10.0.0.0/8", &[ON_SHOP]) };
     let sha2 =
         Account { plugin: "caching_sha2_password".into(), authentication: None, ..account("new", "%", &[ON_SHOP]) };
@@ -127,7 +127,7 @@ fn default_roles_stay_active() {
 }
 
 #[test]
-fn accounts_that_do_not_cover_every_proxy_are_named() {
+fn account_hosts_that_do_not_match_every_proxy_cause_a_warning() {
     let web = |host: &str| account("web", host, &[ON_SHOP]);
     let reader = account("web", "%", &["GRANT SELECT ON `shop`.* TO a"]);
     let proxied = Options {

@@ -18,7 +18,7 @@ fn assert_converted(plan: &Plan, expected: &[&str], removed: &[&str]) {
 }
 
 #[test]
-fn mysql_5_keeps_its_implicit_collations_and_moves_to_innodb() {
+fn mysql_5_tables_keep_implicit_collations_and_are_converted_to_innodb() {
     let plan = convert("5.7.20-log", MYSQL_5, "11.8");
     let expected = [
         "`u` varchar(9) CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci DEFAULT NULL",
@@ -40,13 +40,13 @@ fn mysql_5_keeps_its_implicit_collations_and_moves_to_innodb() {
     assert_eq!(plan.schemas[0].tables[1].auto_increment, Some(42));
     assert_eq!(argument(&plan, "no-primary-key", "names"), "shop.legacy");
     assert_eq!(argument(&plan, "lost-characters", "names"), "shop.child.bin, shop.child.e");
-    // `parent` only because the JSON table refers to it.
+    // `parent` is deferred only because the JSON table refers to it.
     let deferred: Vec<&str> = plan.check.deferred.iter().map(|id| id.table.as_str()).collect();
     assert_eq!(deferred, ["child", "grouped", "legacy", "mem", "parent"]);
 }
 
 #[test]
-fn mysql_8_loses_only_the_clauses_that_mariadb_lacks() {
+fn only_mysql_8_clauses_that_mariadb_lacks_are_removed() {
     let plan = convert("8.4.2", MYSQL_8, "10.11");
     let expected = [
         "`h` int DEFAULT NULL INVISIBLE",
@@ -71,7 +71,7 @@ fn mysql_8_loses_only_the_clauses_that_mariadb_lacks() {
 }
 
 #[test]
-fn strings_in_expressions_keep_their_characters() {
+fn non_ascii_literals_in_generated_columns_are_preserved() {
     for (charset, literal, expected, is_lost) in [
         ("utf8mb4", "_utf8mb4'边'", "AS ('边')", false),
         ("utf8mb4", "_latin1'é'", "AS (convert(x'c3a9' using latin1))", false),
@@ -86,7 +86,7 @@ fn strings_in_expressions_keep_their_characters() {
 }
 
 #[test]
-fn mariadb_keeps_its_own_features() {
+fn mariadb_specific_features_are_preserved() {
     let plan = convert("11.8.10-MariaDB", MARIADB, "10.11");
     let expected =
         ["COMPRESSED", "UNIQUE KEY `big` (`big`) USING HASH", "WITH SYSTEM VERSIONING", "CREATE SEQUENCE `seq`"];
@@ -133,7 +133,7 @@ fn definitions_without_a_safe_conversion_are_refused() {
 }
 
 #[test]
-fn programs_are_rewritten_outside_their_strings() {
+fn stored_programs_are_rewritten_except_for_string_literals() {
     let definer = "CREATE DEFINER=`quorate_definer`@`localhost`";
     for (version, create, expected) in [
         (
@@ -152,7 +152,7 @@ fn programs_are_rewritten_outside_their_strings() {
 }
 
 #[test]
-fn a_program_loses_the_settings_that_mariadb_lacks() {
+fn sql_mode_and_collation_of_a_stored_program_are_adapted_to_mariadb() {
     let mut catalog = catalog("8.0.33", "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 1");
     catalog.server.variables = variables("event_scheduler=ON");
     let event = &mut catalog.schemas[0].objects[0];
@@ -194,7 +194,7 @@ fn a_regexp_replacement_is_converted_or_reported() {
 }
 
 #[test]
-fn a_dumped_schema_without_a_collation_gets_that_of_its_tables() {
+fn a_missing_schema_collation_is_inferred_from_the_tables() {
     let (modern, unicode) = ("CHARACTER SET = utf8mb4 COLLATE = utf8mb4_0900_ai_ci", "COLLATE utf8mb4_unicode_520_ci");
     for (version, options, expected) in [
         ("", vec![modern], Some("utf8mb4_uca1400_nopad_ai_ci")),
@@ -213,7 +213,7 @@ fn a_dumped_schema_without_a_collation_gets_that_of_its_tables() {
 }
 
 #[test]
-fn a_view_gets_a_collation_that_suits_clients_or_is_named() {
+fn a_view_gets_a_client_compatible_collation_or_a_warning() {
     let (modern, old, narrow) = ("utf8mb4_0900_ai_ci", "utf8mb4_general_ci", "utf8mb3_general_ci");
     for (version, collation, query, release, expected, warnings) in [
         ("8.0.33", modern, "'开'", "10.11", narrow, ""),
@@ -240,8 +240,8 @@ fn a_view_gets_a_collation_that_suits_clients_or_is_named() {
 }
 
 #[test]
-fn a_program_gets_the_collation_that_its_character_sets_implied() {
-    for (body, is_named) in [
+fn implicit_collations_in_stored_programs_are_made_explicit_or_reported() {
+    for (body, is_reported) in [
         ("CREATE TABLE t (a text) ENGINE=MEMORY CHARSET=utf8mb4~; DO a COLLATE utf8mb4_bin", false),
         ("CREATE TABLE t (a text) CHARSET=utf8mb4 ENGINE=MEMORY COLLATE=utf8mb4_bin", false),
         ("CREATE TABLE t (a text) COLLATE=utf8mb4_bin DEFAULT CHARSET=utf8mb4", false),
@@ -255,7 +255,7 @@ fn a_program_gets_the_collation_that_its_character_sets_implied() {
         let plan = convert("8.0.33", &format!("CREATE PROCEDURE p() BEGIN {}; END", body.replace('~', "")), "10.11");
         let expected = body.replace('~', " COLLATE utf8mb4_uca1400_nopad_ai_ci");
         assert_converted(&plan, &[&format!("BEGIN {expected}; END")], &[]);
-        assert_eq!(codes(&plan, Severity::Warning) == "program-collation", is_named, "{body}");
+        assert_eq!(codes(&plan, Severity::Warning) == "program-collation", is_reported, "{body}");
     }
 }
 
@@ -284,7 +284,7 @@ proptest! {
 }
 
 #[test]
-fn columns_that_behave_differently_are_named() {
+fn columns_that_behave_differently_on_mariadb_cause_a_warning() {
     for (version, column, expected) in [
         ("8.0.33", "datetime", "fractional-seconds"),
         ("5.7.20", "time(3)", "fractional-seconds"),
@@ -304,7 +304,7 @@ fn columns_that_behave_differently_are_named() {
 }
 
 #[test]
-fn the_rounding_mode_is_recommended_and_is_then_no_difference() {
+fn the_recommended_sql_mode_clears_the_fractional_seconds_warning() {
     let mut catalog = catalog("8.0.33", "CREATE TABLE t (at datetime PRIMARY KEY)");
     catalog.server.variables = variables("sql_mode=NO_ZERO_DATE");
     let with_modes = |modes: &str| {
@@ -319,7 +319,7 @@ fn the_rounding_mode_is_recommended_and_is_then_no_difference() {
 }
 
 #[test]
-fn a_refused_column_marks_only_its_own_table() {
+fn a_refused_column_does_not_affect_a_table_with_a_similar_name() {
     let plan = convert("9.6.0", "CREATE TABLE items (e vector(3))", "10.11");
     assert_eq!(["shop.items", "shop.item"].map(|name| plan.refuses(name)), [true, false]);
 }

@@ -15,7 +15,7 @@ use crate::Plan;
 const MYSQL_5: &str = include_str!("mysql-5.7.sql");
 const MYSQL_8: &str = include_str!("mysql-8.4.sql");
 const MARIADB: &str = include_str!("mariadb-11.8.sql");
-/// Those of MariaDB 10.6 that the tests need, and those that 10.11 and 11.8 add.
+/// The collations of MariaDB 10.6 that the tests need, then the additions of 10.11 and 11.8.
 const COLLATIONS: [&str; 3] = [
     "latin1_bin latin1_swedish_ci utf8mb3_bin utf8mb3_general_ci utf8mb4_bin utf8mb4_general_ci utf8mb4_nopad_bin \
      utf8mb4_unicode_520_ci utf8mb4_unicode_520_nopad_ci",
@@ -24,7 +24,7 @@ const COLLATIONS: [&str; 3] = [
     "utf8mb4_0900_ai_ci utf8mb4_0900_as_cs utf8mb4_0900_bin",
 ];
 
-/// From `NAME=VALUE;NAME=VALUE`.
+/// Parses `NAME=VALUE;NAME=VALUE`.
 fn variables(text: &str) -> BTreeMap<String, String> {
     text.split(';').filter_map(|it| it.split_once('=')).map(|(name, value)| (name.into(), value.into())).collect()
 }
@@ -81,7 +81,7 @@ fn convert(source: &str, definitions: &str, to: &str) -> Plan {
     plan(&catalog(source, definitions), &target(to), &Options::default())
 }
 
-/// The codes of this severity, without their common prefix.
+/// The codes of the findings with this severity, without their common prefix.
 fn codes(plan: &Plan, severity: Severity) -> String {
     let found = plan.check.findings.iter().filter(|finding| finding.severity == severity);
     found.map(|finding| finding.note.code.trim_start_matches("import-check-")).collect::<Vec<_>>().join(" ")

@@ -1,4 +1,4 @@
-//! The checks of the source as a whole.
+//! Server-level checks of the import source.
 
 use wire::database::import::{TableId, Upstream};
 
@@ -7,15 +7,15 @@ use crate::check::missing_privileges;
 
 const TABLE: &str = "CREATE TABLE `Orders` (`id` int PRIMARY KEY)";
 
-fn with_variables(of_source: &str, of_target: &str) -> Plan {
+fn with_variables(source_variables: &str, target_variables: &str) -> Plan {
     let (mut catalog, mut target) = (catalog("8.0.33", TABLE), target("11.8"));
-    catalog.server.variables = variables(of_source);
-    target.variables.extend(variables(of_target));
+    catalog.server.variables = variables(source_variables);
+    target.variables.extend(variables(target_variables));
     plan(&catalog, &target, &Options::default())
 }
 
 #[test]
-fn differences_in_settings_come_with_their_remedy() {
+fn differing_server_settings_are_reported_with_a_fix() {
     let sql_mode = "sql_mode=ONLY_FULL_GROUP_BY,NO_ZERO_DATE;wait_timeout=9;max_allowed_packet=64";
     for (source, target, code, name, expected) in [
         (
@@ -39,7 +39,7 @@ fn differences_in_settings_come_with_their_remedy() {
 }
 
 #[test]
-fn a_source_that_cannot_be_followed_defers_all_tables() {
+fn all_tables_are_deferred_if_the_binlog_cannot_be_followed() {
     let followed = with_variables("log_bin=ON;binlog_format=ROW;log_slave_updates=OFF", "").check;
     assert_eq!((followed.follows, followed.downtime_seconds, followed.findings), (true, Some(2), Vec::new()));
     let check = with_variables("binlog_transaction_compression=ON", "").check;
@@ -58,7 +58,7 @@ fn a_source_that_cannot_be_followed_defers_all_tables() {
 }
 
 #[test]
-fn a_log_that_expires_soon_or_has_no_positions_is_reported() {
+fn short_binlog_retention_and_innodb_binlogs_cause_a_warning() {
     for (source, expected) in [
         ("binlog_expire_logs_seconds=2592000;expire_logs_days=0", ""),
         ("binlog_expire_logs_seconds=0;expire_logs_days=0;binlog_storage_engine=", ""),
@@ -75,7 +75,7 @@ fn a_log_that_expires_soon_or_has_no_positions_is_reported() {
 }
 
 #[test]
-fn only_mysql_needs_a_lock_to_be_followed() {
+fn following_the_binlog_needs_a_lock_privilege_only_on_mysql() {
     for (version, grant, expected) in [
         ("8.0.33", "RELOAD ON *.*", true),
         ("8.0.33", "LOCK TABLES ON `shop`.*", true),
@@ -106,7 +106,7 @@ fn the_cluster_itself_and_unsupported_servers_are_refused() {
 }
 
 #[test]
-fn the_selection_must_exist_fit_and_replace_nothing_unasked() {
+fn unknown_reserved_existing_or_oversized_schemas_are_refused() {
     let select = |name: &str| Options { schemas: vec!["shop".into(), name.into()], ..Options::default() };
     let replace = Options { replace: true, ..Options::default() };
     let mut empty = target("11.8");
@@ -129,7 +129,7 @@ fn the_selection_must_exist_fit_and_replace_nothing_unasked() {
 }
 
 #[test]
-fn an_account_must_see_every_object() {
+fn missing_read_privileges_are_reported_as_grant_statements() {
     let reading = "GRANT SELECT, SHOW VIEW, EVENT, TRIGGER ON *.* TO a";
     let cases: [(&str, &[&str], &[&str]); 5] = [
         ("8.0.33", &[reading], &[]),

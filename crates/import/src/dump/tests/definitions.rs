@@ -5,7 +5,7 @@ use wire::database::import::{Flavor, ObjectKind};
 use super::*;
 
 #[test]
-fn mysqldump_yields_definitions_as_the_server_would_show_them() {
+fn mysqldump_definitions_match_show_create_output() {
     let (summary, _) = read_as(MYSQLDUMP.as_bytes(), &Selection::default()).unwrap();
     let (server, schema) = (&summary.catalog.server, &summary.catalog.schemas[0]);
     assert_eq!((server.flavor, server.version.as_str()), (Flavor::MySql, "8.0.36"));
@@ -48,7 +48,7 @@ fn keys_that_phpmyadmin_adds_afterwards_become_part_of_the_table() {
 }
 
 #[test]
-fn what_terminals_and_editors_add_changes_nothing() {
+fn crlf_bom_password_prompts_and_tool_warnings_are_ignored() {
     let (plain, rows) = accepted(MYSQLDUMP);
     for file in [
         MYSQLDUMP.replace('\n', "\r\n"),
@@ -114,7 +114,7 @@ fn only_selected_application_schemas_are_imported() {
 }
 
 #[test]
-fn other_statements_are_refused_with_their_line() {
+fn unsupported_statements_are_refused_with_their_line_number() {
     for (sql, problem) in [
         ("UPDATE t SET a = 2;", "unsupported"),
         ("source other.sql", "unsupported"),
@@ -155,7 +155,7 @@ fn other_statements_are_refused_with_their_line() {
 }
 
 #[test]
-fn another_delimiter_does_not_hide_a_second_statement() {
+fn a_custom_delimiter_does_not_hide_a_second_statement() {
     for (sql, problem) in [
         ("CREATE TABLE t (a int); DROP DATABASE other", "table-query"),
         ("CREATE VIEW v AS SELECT 1; DROP DATABASE other", "unsupported"),
@@ -168,7 +168,7 @@ fn another_delimiter_does_not_hide_a_second_statement() {
 }
 
 #[test]
-fn warnings_name_what_the_dump_has_lost() {
+fn lossy_or_incomplete_dumps_cause_warnings() {
     let complete =
         |sql: &str| format!("-- MySQL dump 10.13\n{sql}\n-- Dumping routines\n-- Dumping events\n-- Dump completed");
     let table = |definition: &str| format!("CREATE TABLE t {definition}; INSERT INTO t VALUES (0);");

@@ -8,23 +8,23 @@ fn utf16(text: &str, order: fn(u16) -> [u8; 2]) -> Vec<u8> {
 }
 
 #[test]
-fn utf16_is_read_like_utf8_with_a_sample_of_its_text() {
+fn utf16_is_decoded_with_a_warning_that_shows_a_sample() {
     let (plain, rows) = accepted(MYSQLDUMP);
-    let marked = format!("\u{feff}{MYSQLDUMP}");
-    let [gzip, ..] = compressed(&utf16(&marked, u16::to_le_bytes));
-    for file in [utf16(&marked, u16::to_be_bytes), utf16(MYSQLDUMP, u16::to_le_bytes), gzip] {
+    let with_bom = format!("\u{feff}{MYSQLDUMP}");
+    let [gzip, ..] = compressed(&utf16(&with_bom, u16::to_le_bytes));
+    for file in [utf16(&with_bom, u16::to_be_bytes), utf16(MYSQLDUMP, u16::to_le_bytes), gzip] {
         let (summary, batches) = accepted(file);
         assert_eq!((&summary.catalog, &batches), (&plain.catalog, &rows));
         assert_eq!(warnings(&summary), ["utf16-text"]);
         assert_eq!(summary.findings[0].note.args["sample"], "名称");
     }
-    let file = utf16(&marked, u16::to_le_bytes);
-    let divided = read(&mut Chunked(&file, std::iter::repeat(1)), &shop(), &mut drop).unwrap();
-    assert_eq!(divided.checksum, plain.checksum);
+    let file = utf16(&with_bom, u16::to_le_bytes);
+    let chunked = read(&mut Chunked(&file, std::iter::repeat(1)), &shop(), &mut drop).unwrap();
+    assert_eq!(chunked.checksum, plain.checksum);
 }
 
 #[test]
-fn utf16_overrides_the_declared_charset_and_cannot_hold_bytes() {
+fn utf16_overrides_the_declared_charset_and_binary_strings_are_refused() {
     let file = |row: &str| {
         let text = format!("\u{feff}SET NAMES gbk; CREATE TABLE t (a text, b blob);\nINSERT INTO t VALUES {row};");
         utf16(&text, u16::to_le_bytes)
@@ -38,7 +38,7 @@ fn utf16_overrides_the_declared_charset_and_cannot_hold_bytes() {
 }
 
 #[test]
-fn text_in_another_charset_is_refused_with_its_cause() {
+fn text_that_does_not_match_the_declared_charset_is_refused() {
     let gbk = |text: &str| encoding_rs::GBK.encode(text).0.into_owned();
     for statement in [
         "INSERT INTO t (a) VALUES ('数据库')",

@@ -1,4 +1,4 @@
-//! Compression, truncation, and independence from the way in which the bytes arrive.
+//! Compression, truncation and chunked input.
 
 use std::io::{self, Read, Write};
 
@@ -34,13 +34,13 @@ pub(super) fn compressed(text: &[u8]) -> [Vec<u8>; 4] {
 }
 
 #[test]
-fn compression_is_recognized_and_must_be_complete() {
+fn compression_is_detected_and_truncated_streams_are_refused() {
     for file in compressed(MYSQLDUMP.as_bytes()) {
         assert_eq!(accepted(&file), accepted(MYSQLDUMP));
         assert_eq!(refusal(&file[..file.len() - 1]).0, "cut-stream");
         for length in (8..file.len()).step_by(37) {
             let (problem, _) = refusal(&file[..length]);
-            // A part of the second stream's signature cannot be told from other trailing bytes.
+            // A part of the second stream's signature is indistinguishable from trailing garbage.
             assert!(
                 TRUNCATED.contains(&problem.as_str()) || problem == "damaged",
                 "{problem} at {length} of {:x?}",
@@ -51,7 +51,7 @@ fn compression_is_recognized_and_must_be_complete() {
 }
 
 #[test]
-fn files_of_other_kinds_are_named() {
+fn archives_and_binary_damaged_or_empty_files_are_refused() {
     let tar = [b"dump.sql".as_slice(), &[0; 249], b"ustar"].concat();
     let [compressed_tar, ..] = compressed(&tar);
     for (file, problem) in [
@@ -91,7 +91,7 @@ fn a_complete_dump_does_not_hide_a_truncated_one_before_it() {
     assert_eq!(refusal(format!("{cut}{MYSQLDUMP}")).0, "no-trailer");
 }
 
-/// Returns its bytes in pieces of the given sizes.
+/// Returns its bytes in chunks of the given sizes.
 pub(super) struct Chunked<'a, I>(pub &'a [u8], pub I);
 
 impl<I: Iterator<Item = usize>> Read for Chunked<'_, I> {
@@ -105,7 +105,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
-    fn the_result_does_not_depend_on_how_the_input_is_divided(
+    fn the_result_does_not_depend_on_chunk_or_buffer_size(
         is_mysqldump: bool,
         edits in prop::collection::vec((any::<prop::sample::Index>(), prop::sample::select(b"'\"`\\;/*-(), \n\xd5".to_vec())), 0..3),
         window in 1..600_usize,

@@ -100,7 +100,7 @@ fn names_are_read_in_the_dumps_character_set() {
 }
 
 #[test]
-fn a_statement_of_any_size_is_divided_between_its_rows() {
+fn a_large_insert_is_split_into_batches_at_row_boundaries() {
     let row = format!("('{}')", "x".repeat(700_000));
     for (rows, expected) in [(vec![row.as_str(); 7], vec![3, 3, 1]), (vec!["(1)"; 20_001], vec![20_000, 1])] {
         let (summary, batches) = accepted(format!("CREATE TABLE t (a text); INSERT INTO t VALUES {};", rows.join(",")));

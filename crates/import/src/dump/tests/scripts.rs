@@ -6,7 +6,7 @@ use super::*;
 use crate::dump::read_with_window;
 
 #[test]
-fn known_functions_are_rebuilt() {
+fn allowed_function_calls_are_normalized() {
     for (data_type, value, expected) in [
         ("bit", "CONV('1', 2, 10) + 0", "CAST(CONV('1',2,10) AS UNSIGNED)"),
         ("bit", "CONVERT(b'1', UNSIGNED)", "CAST(b'1' AS UNSIGNED)"),
@@ -35,7 +35,7 @@ fn known_functions_are_rebuilt() {
 }
 
 #[test]
-fn comments_and_later_statements_complete_a_table() {
+fn version_comments_indexes_and_alters_are_merged_into_the_table() {
     let (summary, batches) = accepted(
         "CREATE TABLE t (a int, /*!50705 p point,*/ value int) COMMENT 'old' ENGINE = MyISAM;
          CREATE UNIQUE INDEX i USING BTREE ON shop.t (a, value DESC) COMMENT 'x' ALGORITHM = INPLACE;
@@ -83,7 +83,7 @@ fn omitted_ids_are_assigned_in_the_order_of_the_file() {
 }
 
 #[test]
-fn headers_reveal_the_server() {
+fn server_flavor_and_version_are_read_from_the_header() {
     for (header, flavor, version) in [
         ("-- Adminer 4.8.1 MySQL 8.0.33 dump", Flavor::MySql, "8.0.33"),
         ("-- Adminer 4.2.5 MySQL dump", Flavor::MySql, ""),
@@ -97,7 +97,7 @@ fn headers_reveal_the_server() {
 }
 
 #[test]
-fn assignments_become_rows() {
+fn insert_set_is_rewritten_as_insert_values() {
     let file = "CREATE TABLE t (value int, 名 text);\nINSERT t SET value = 1, -- ;\n 名 = 'a,\nb';\n\
          insert t set value=-2,名=md5('x') ;\nREPLACE INTO`t`SET`value`=DEFAULT;";
     for window in 1..file.len() {
@@ -109,7 +109,7 @@ fn assignments_become_rows() {
 }
 
 #[test]
-fn a_row_may_repeat_only_the_keys_that_mysql_would_treat_alike() {
+fn replace_and_ignore_allow_duplicates_only_where_mysql_behaves_the_same() {
     let table = "CREATE TABLE t (id int AUTO_INCREMENT KEY, a text, b int, c int AS (b) UNIQUE, KEY (b), \
          CONSTRAINT u UNIQUE (A(3), b), UNIQUE ((b + 1)));";
     for (insert, expected) in [

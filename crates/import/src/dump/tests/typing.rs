@@ -1,10 +1,10 @@
-//! Scripts as people type them.
+//! Handwritten scripts and their typical mistakes.
 
 use super::*;
 use crate::dump::read_with_window;
 
 #[test]
-fn a_mistyped_character_is_named_with_its_line() {
+fn a_lookalike_character_is_reported_with_its_line_number() {
     for (sql, code, line) in [
         ("CREATE TABLE u (\nid int PRIMARY KEY，n text);", "FF0C", 3),
         ("CREATE TABLE u (a decimal(5，2));", "FF0C", 2),
@@ -31,7 +31,7 @@ fn a_mistyped_character_is_named_with_its_line() {
 }
 
 #[test]
-fn the_diagnosis_does_not_depend_on_the_buffer() {
+fn lookalike_detection_does_not_depend_on_the_buffer_size() {
     let file = "SELEKT 1, 2, 3, 4, 5, 6, 7, 8,\n9，10;";
     for window in 1..file.len() {
         let error = read_with_window(&mut file.as_bytes(), &shop(), &mut drop, window).unwrap_err();
@@ -40,7 +40,7 @@ fn the_diagnosis_does_not_depend_on_the_buffer() {
 }
 
 #[test]
-fn the_same_characters_are_valid_in_strings_comments_and_names() {
+fn lookalike_characters_are_valid_in_strings_comments_and_names() {
     let script = "CREATE TABLE 订单（旧） (金额（元） int COMMENT '，', `a；b` text, KEY (金额（元）)); -- ；
          INSERT INTO 订单（旧） (金额（元）, `a；b`) /* ， */ VALUES (1, '‘张’');
          CREATE DEFINER=a@b PROCEDURE p() SELECT 1 合计（元）;";
@@ -49,7 +49,7 @@ fn the_same_characters_are_valid_in_strings_comments_and_names() {
 }
 
 #[test]
-fn a_missing_delimiter_is_named_at_the_stored_program() {
+fn a_missing_delimiter_is_reported_at_the_stored_program() {
     for program in [
         "TRIGGER g BEFORE INSERT ON t FOR EACH ROW BEGIN SET NEW.a = 1;\nSET NEW.a = 2; END",
         "TRIGGER g BEFORE INSERT ON t FOR EACH ROW IF NEW.a THEN SET NEW.a = 1;\nEND IF",
@@ -64,7 +64,7 @@ fn a_missing_delimiter_is_named_at_the_stored_program() {
 }
 
 #[test]
-fn use_needs_no_delimiter() {
+fn a_use_statement_needs_no_delimiter() {
     for command in ["use `my-app`", "USE my-app\r", "use my-app -- x", "use my-app;", "USE\n`my-app`;"] {
         let file = format!("{command}\nCREATE TABLE t (a int);");
         let (summary, _) = read_as(file.as_bytes(), &Selection::default()).unwrap();

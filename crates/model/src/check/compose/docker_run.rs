@@ -1,11 +1,11 @@
-//! A `docker run` or `podman run` command line under `command`.
+//! Parses a `docker run` or `podman run` command line under `command`.
 
 use super::{Findings, assignment, merge, set_variable, words};
 use crate::raw::{self, OrText};
 use crate::yaml::At;
 use crate::{codes, suggest};
 
-/// Options that only concern the terminal, or that the unit takes care of.
+/// Options that only concern the terminal, or that the systemd unit makes unnecessary.
 const IMPLIED: [&str; 4] = ["--detach", "--interactive", "--rm", "--tty"];
 
 /// Only the string form is read: a list that starts Docker by its path is an ordinary command.
@@ -13,30 +13,30 @@ pub(super) fn expand(run: &mut raw::Run, found: &mut Findings) {
     let Some(At { value: OrText::Text(line), span }) = run.command.as_ref().filter(|_| run.image.is_none()) else {
         return;
     };
-    let mut start = line.split_whitespace().filter(|word| !["sudo", "container"].contains(word));
+    let mut start = line.split_whitespace().filter(|arg| !["sudo", "container"].contains(arg));
     let program = start.next().and_then(|path| path.rsplit('/').next());
     let (Some(runtime @ ("docker" | "podman")), Some("run")) = (program, start.next()) else { return };
     let span = span.start();
     run.runtime.get_or_insert(At { value: runtime.to_owned(), span });
     let list = run.command.take().map(|at| words(at, found)).unwrap_or_default();
-    let mut rest = list.into_iter().skip_while(|word| word.value != "run").skip(1);
-    while let Some(word) = rest.next() {
-        let Some(letters) = word.value.strip_prefix('-') else {
-            run.image = Some(word);
+    let mut rest = list.into_iter().skip_while(|arg| arg.value != "run").skip(1);
+    while let Some(arg) = rest.next() {
+        let Some(letters) = arg.value.strip_prefix('-') else {
+            run.image = Some(arg);
             let args: Vec<_> = rest.collect();
             let args = (!args.is_empty()).then_some(At { value: OrText::Full(args), span });
             return merge("args", &mut run.args, args, found);
         };
-        if IMPLIED.contains(&word.value.as_str()) || letters.chars().all(|c| "dit".contains(c)) {
+        if IMPLIED.contains(&arg.value.as_str()) || letters.chars().all(|c| "dit".contains(c)) {
             continue;
         }
         let attached = match letters.starts_with('-') {
-            true => word.value.split_once('='),
-            false => word.value.split_at_checked(2).filter(|(_, value)| !value.is_empty()),
+            true => arg.value.split_once('='),
+            false => arg.value.split_at_checked(2).filter(|(_, value)| !value.is_empty()),
         };
         let (name, value) = match attached {
             Some((name, value)) => (name, At { value: value.trim_start_matches('=').to_owned(), span }),
-            None => (word.value.as_str(), rest.next().unwrap_or(At { value: String::new(), span })),
+            None => (arg.value.as_str(), rest.next().unwrap_or(At { value: String::new(), span })),
         };
         if !option(run, name, value, found) {
             let advice = suggest::compose_advice(&name.trim_start_matches('-').replace('-', "_"));

@@ -1,4 +1,4 @@
-//! Health checks in Compose's notation.
+//! Converts health checks in Compose syntax.
 
 use super::{Findings, merge, split, unescape, unsupported};
 use crate::check::fields::is_alphanumeric_or;
@@ -23,16 +23,16 @@ pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
     if let Some(url) = health.http.clone() {
         set_url(health, &url, found);
     }
-    let of_compose = health.test.is_some();
+    let is_compose_syntax = health.test.is_some();
     merge("command", &mut health.command, health.test.take(), found);
     let Some(At { value, span }) = health.command.take() else { return };
-    let word = |text: &str| At { value: text.to_owned(), span };
+    let arg = |text: &str| At { value: text.to_owned(), span };
     let mut list = match value {
-        OrText::Text(line) => vec![word("CMD-SHELL"), word(&line)],
+        OrText::Text(line) => vec![arg("CMD-SHELL"), arg(&line)],
         OrText::Full(list) => list,
     };
-    list.iter_mut().filter(|_| of_compose).for_each(unescape);
-    let (direct, script) = match list.split_first().map(|(first, rest)| (first.value.as_str(), rest)) {
+    list.iter_mut().filter(|_| is_compose_syntax).for_each(unescape);
+    let (argv, script) = match list.split_first().map(|(first, rest)| (first.value.as_str(), rest)) {
         Some(("NONE", _)) => return unsupported("disabled", span, found),
         Some(("CMD", rest @ [_, ..])) => (rest.to_vec(), None),
         Some(("CMD-SHELL", rest @ [_, ..])) => {
@@ -45,7 +45,7 @@ pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
         }
     };
     // The hosts may have neither curl nor wget.
-    if health.http.is_none() && fetched_url(&direct).is_some_and(|url| set_url(health, url, found)) {
+    if health.http.is_none() && fetched_url(&argv).is_some_and(|url| set_url(health, url, found)) {
         return;
     }
     if service.run.as_ref().is_some_and(|run| run.value.image.is_some()) {
@@ -53,19 +53,19 @@ pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
     }
     let list = match script {
         Some(script) if script.trim().is_empty() => Vec::new(),
-        Some(script) => ["/bin/sh", "-c", &script].map(word).into(),
-        None if direct.first().is_some_and(|program| program.value.starts_with('/')) => direct,
-        None => [vec![word("/usr/bin/env")], direct].concat(),
+        Some(script) => ["/bin/sh", "-c", &script].map(arg).into(),
+        None if argv.first().is_some_and(|program| program.value.starts_with('/')) => argv,
+        None => [vec![arg("/usr/bin/env")], argv].concat(),
     };
     health.command = Some(At { value: OrText::Full(list), span });
 }
 
 /// The URL of a command that does nothing but fetch it and fail on an error status.
-fn fetched_url(words: &[At<String>]) -> Option<&At<String>> {
-    let (program, rest) = words.split_first()?;
-    let (options, urls): (Vec<_>, Vec<_>) = rest.iter().partition(|word| word.value.starts_with('-'));
+fn fetched_url(args: &[At<String>]) -> Option<&At<String>> {
+    let (program, rest) = args.split_first()?;
+    let (options, urls): (Vec<_>, Vec<_>) = rest.iter().partition(|arg| arg.value.starts_with('-'));
     let mut options = options.into_iter().map(|option| option.value.as_str());
-    let plain = match program.value.rsplit('/').next()? {
+    let is_plain_fetch = match program.value.rsplit('/').next()? {
         "curl" => {
             let known =
                 |o: &str| ["--fail", "--silent", "--show-error"].contains(&o) || o.chars().all(|c| "-fsS".contains(c));
@@ -76,7 +76,7 @@ fn fetched_url(words: &[At<String>]) -> Option<&At<String>> {
         }
         _ => false,
     };
-    urls.first().copied().filter(|_| plain && urls.len() == 1)
+    urls.first().copied().filter(|_| is_plain_fetch && urls.len() == 1)
 }
 
 /// Turns the check into a request for `url`; `false` unless that is plain HTTP on the host itself.

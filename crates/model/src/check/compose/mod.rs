@@ -1,5 +1,4 @@
-//! Rewrites what was pasted from a Compose file or a `docker run` command into the file's own keys. The other checks see
-//! only the result.
+//! Converts Compose keys and `docker run` commands to native cluster file keys. The other checks see only the result.
 
 mod docker_run;
 mod health;
@@ -39,16 +38,16 @@ fn unsupported(what: &str, span: Span, found: &mut Findings) {
     found.add(codes::COMPOSE_VALUE.at(span.start()).arg("what", what));
 }
 
-/// Moves a value to the key that it is another spelling of.
-fn merge<T>(key: &str, into: &mut Option<At<T>>, from: Option<At<T>>, found: &mut Findings) {
-    match from {
-        Some(at) if into.is_some() => found.add(codes::DUPLICATE_KEY.at(at.span.start()).arg("key", key)),
-        Some(at) => *into = Some(at),
+/// Moves the value of an alias to its canonical key. Reports a duplicate if both are set.
+fn merge<T>(key: &str, canonical: &mut Option<At<T>>, alias: Option<At<T>>, found: &mut Findings) {
+    match alias {
+        Some(at) if canonical.is_some() => found.add(codes::DUPLICATE_KEY.at(at.span.start()).arg("key", key)),
+        Some(at) => *canonical = Some(at),
         None => {}
     }
 }
 
-/// Compose has no `run`: its keys stand directly under the service.
+/// Compose has no `run`: its keys are directly under the service.
 fn gather_run(service: &mut raw::Service, found: &mut Findings) {
     macro_rules! gather {
         ($($key:ident),*) => {$(
@@ -105,10 +104,11 @@ fn unescape(at: &mut At<String>) {
 
 fn arguments(run: &mut raw::Run, found: &mut Findings) {
     let container = run.image.is_some();
-    for (key, of_compose) in [(&mut run.command, container), (&mut run.entrypoint, true), (&mut run.args, false)] {
+    for (key, is_compose_syntax) in [(&mut run.command, container), (&mut run.entrypoint, true), (&mut run.args, false)]
+    {
         let Some(at) = key.take() else { continue };
         let (span, mut list) = (at.span, words(at, found));
-        list.iter_mut().filter(|_| of_compose).for_each(unescape);
+        list.iter_mut().filter(|_| is_compose_syntax).for_each(unescape);
         *key = Some(At { value: OrText::Full(list), span });
     }
     if container {
@@ -117,14 +117,14 @@ fn arguments(run: &mut raw::Run, found: &mut Findings) {
 }
 
 fn environment(run: &mut raw::Run, found: &mut Findings) {
-    for (entries, of_compose) in [(run.env.take(), false), (run.environment.take(), true)] {
+    for (entries, is_compose_syntax) in [(run.env.take(), false), (run.environment.take(), true)] {
         let pairs: Vec<_> = match entries.map(|at| at.value) {
             Some(Entries::Map(map)) => map.into_iter().collect(),
             Some(Entries::List(list)) => list.iter().filter_map(|at| assignment(at, found)).collect(),
             None => continue,
         };
         for (name, mut at) in pairs {
-            if of_compose {
+            if is_compose_syntax {
                 unescape(&mut at);
             }
             set_variable(run, (name, at), found);
@@ -148,7 +148,7 @@ fn set_variable(run: &mut raw::Run, (name, at): (String, At<String>), found: &mu
 
 fn options(run: &mut raw::Run, found: &mut Findings) {
     if let Some(At { value, span }) = run.mem_limit.take() {
-        // A plain number counts bytes.
+        // A number without a unit is in bytes.
         match units::mib(&value).or_else(|| units::mib(&format!("{value}b"))) {
             Some(value) => merge("memoryMib", &mut run.memory_mib, Some(At { value, span }), found),
             None => unsupported("size", span, found),

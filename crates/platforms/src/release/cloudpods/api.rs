@@ -102,8 +102,9 @@ fn in_session(method: &'static str, url: &str, path: &str, session: &Session) ->
 }
 
 pub(super) fn log_in(http: Http<'_>, url: &str, account: &Account) -> Result<Session, Note> {
-    // The gateway first tries to decrypt this field with AES, and fails with status 500 unless it decodes to whole blocks.
-    // A generated password has 32 characters: in Base64 it is two blocks, while in plain text it would decode to 24 bytes.
+    // The gateway first tries to decrypt this field with AES, and fails with status 500 unless it decodes to whole
+    // blocks. A generated password has 32 characters: in Base64 it decodes to two blocks, and as plain text to 24
+    // bytes.
     let password = STANDARD.encode(account.password.expose());
     let body = json!({ "username": account.user, "password": password });
     let request = HttpRequest::new("POST", format!("{url}/api/v1/auth/login")).json(&body);
@@ -116,8 +117,8 @@ pub(super) fn log_in(http: Http<'_>, url: &str, account: &Account) -> Result<Ses
     Ok(session)
 }
 
-/// This also protects keystone. It exits if it writes its first audit record while the database is unavailable, which a
-/// failed login during a failover would cause. A logout writes that record earlier.
+/// Logging out also protects keystone, which exits if it writes its first audit record while the database is
+/// unavailable. A failed login during a failover would cause that; a logout writes the record earlier.
 pub(super) fn log_out(http: Http<'_>, url: &str, session: &Session) -> Result<(), Note> {
     send(http, &in_session("POST", url, "auth/logout", session)).map(drop)
 }

@@ -14,10 +14,10 @@ pub(super) fn label_nodes(release: &Release, kubernetes: &dyn Kubernetes) -> Res
     nodes.iter().try_for_each(|node| kubernetes.merge(&format!("/api/v1/nodes/{node}"), &label))
 }
 
-/// The remaining members, if too many others have ended for a quorum to return.
+/// The remaining members, if too many others have terminated for the quorum to recover.
 ///
-/// The operator then deletes them and starts a new cluster. But if it has restarted in the meantime, it waits forever for
-/// their list of members.
+/// The operator then deletes them and starts a new cluster. But if it has restarted in the meantime, it waits forever
+/// for their member list.
 pub(super) fn without_quorum(kubernetes: &dyn Kubernetes) -> Result<Vec<String>, Note> {
     let object = kubernetes.get(OBJECT)?.unwrap_or_default();
     let pods = kubernetes.get(&pods_path())?.unwrap_or_default();

@@ -1,7 +1,7 @@
 //! Read-only replicas of region, the compute service.
 //!
-//! After each login, the console requests the user's details, for which the API gateway reads from region. The gateway waits
-//! up to a minute for a lost one. It sends reads to the replicas instead, if the service catalog lists them.
+//! After each login, the console requests the user's details, which the API gateway reads from region. If region is
+//! down, the gateway waits up to a minute. It reads from the replicas instead if the service catalog lists them.
 
 use model::Version;
 use serde_json::{Value, json};
@@ -26,8 +26,8 @@ fn set_paused(kubernetes: &dyn Kubernetes, paused: bool) -> Result<(), Note> {
     kubernetes.merge(&deployment_path(DEPLOYMENT), &json!({ "spec": { "paused": paused } }))
 }
 
-/// A new replica would migrate the database at the same time as region. The old ones keep running until [`resume`]: without
-/// any, the operator itself fails before it removes them from the catalog.
+/// A new replica would migrate the database at the same time as region. The old replicas keep running until [`resume`]:
+/// without any, the operator fails before it removes them from the catalog.
 pub(super) fn pause_for_upgrade(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     let is_upgrade = |object: Value| object["spec"]["version"] != release.values["cluster"]["version"];
     if kubernetes.get(&deployment_path(DEPLOYMENT))?.is_some() && kubernetes.get(OBJECT)?.is_some_and(is_upgrade) {
@@ -36,7 +36,7 @@ pub(super) fn pause_for_upgrade(release: &Release, kubernetes: &dyn Kubernetes) 
     Ok(())
 }
 
-/// Lets the replicas follow region, once it runs with this `spec`.
+/// Resumes the replicas' rollout once region runs with this `spec`.
 pub(super) fn resume(spec: &Value, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     if kubernetes.get(&deployment_path(DEPLOYMENT))?.is_none_or(|replicas| replicas["spec"]["paused"] != true) {
         return Ok(());
@@ -68,8 +68,8 @@ pub(super) fn keep_on_their_nodes(kubernetes: &dyn Kubernetes) -> Result<(), Not
     change_template(DEPLOYMENT, &json!({ "spec": { "tolerations": tolerations } }), kubernetes)
 }
 
-/// A gateway reads the catalog when it starts. It also keeps its connections, which should lead to its own node, so the
-/// services that it calls must be in place.
+/// A gateway reads the catalog only at startup. It also keeps its connections, which should go to its own node, so the
+/// services that it calls must be spread first.
 pub(super) fn restart_gateway_once(kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     let uid = &require(kubernetes, &deployment_path(DEPLOYMENT))?["metadata"]["uid"];
     let gateway = require(kubernetes, &deployment_path(GATEWAY))?;

@@ -1,4 +1,4 @@
-//! Follows the operator, and adds the replicas.
+//! Waits for the operator to reconcile, and adds the replicas.
 
 use serde_json::{Map, json};
 use wire::Note;
@@ -33,11 +33,11 @@ pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result
         return Err(pending(KIND));
     }
 
-    // Only now: replicas that start together on an empty database would each create the first user and the token keys.
+    // Scale up last: replicas that start together on an empty database would each create the first user and token keys.
     let is_patched = |(service, key): (&str, &str)| {
         release.patches.iter().any(|patch| patch.kind == KIND && patch.merge["spec"][service][key].is_u64())
     };
-    // An operator writes each field that it knows.
+    // The operator writes every field that it supports, so a missing field is skipped.
     let differs =
         |(service, key): (&str, &str)| spec[service][key].as_u64().is_some_and(|it| it != settings.replicas as u64);
     let read_only = (settings.replicas > 1).then_some(read_replicas::KEYS);

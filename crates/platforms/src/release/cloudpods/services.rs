@@ -48,18 +48,18 @@ pub(super) const ALL: &[Service] = services! {
 
 pub(super) const OPERATOR: &str = "default-cloudpods-operator";
 
-/// The services that a login needs. They keep their state in the database. Others, such as region, rely on locks in their
-/// own memory and fail all unfinished tasks when they start, so a second replica would be unsafe.
+/// The services that a login needs. They keep their state in the database. Others, such as region, rely on in-memory
+/// locks and fail all unfinished tasks when they start, so a second replica would be unsafe.
 pub(super) const REPLICATED: [&str; 4] = ["keystone", "apiGateway", "web", "yunionconf"];
 
 pub(super) fn replicated() -> impl Iterator<Item = &'static Service> {
     ALL.iter().filter(|service| REPLICATED.contains(&service.key))
 }
 
-/// Long enough for a reboot, after which no replica has to move back.
+/// Long enough for a reboot, so that no replica is rescheduled.
 const TOLERATION_S: u32 = 300;
 
-/// For a replica, which should wait for its node.
+/// Tolerations that keep a replica on its node while the node reboots.
 pub(super) fn tolerations() -> [Value; 2] {
     ["unreachable", "not-ready"].map(|state| {
         let key = format!("node.kubernetes.io/{state}");

@@ -11,7 +11,7 @@ use crate::shared::database::accounts::INSTALLER;
 use crate::site::{Site, quoting_warning, yaml_string};
 
 const OLDEST: Version = Version(3, 11, 0);
-/// The image service writes to this directory of its node. Its volume claim holds no data, and only ties it to that node.
+/// The image service writes to this directory of its node. Its volume claim holds no data, and only pins it there.
 const IMAGE_DIRECTORY: &str = "/opt/cloud/workspace/data/glance";
 const MAX_REPLICAS: usize = 3;
 /// The name of the Service at the endpoint's address, as `handover` prints it.
@@ -21,7 +21,7 @@ const CONSOLE: &str = "console";
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub(super) struct Settings {
-    /// For each of the replicated services.
+    /// The replica count of each replicated service.
     pub replicas: usize,
     pub etcd_nodes: Vec<String>,
 }
@@ -32,7 +32,7 @@ impl Settings {
     }
 }
 
-/// The shared class, if the image service would find its files on every worker. Otherwise, the chart provisions local volumes.
+/// The shared storage class, if every worker mounts the image directory. Otherwise, the chart provisions local volumes.
 fn storage_class(cluster: &Cluster) -> Option<&str> {
     let storage = cluster.storage.as_ref()?;
     let is_shared = cluster.workers().iter().all(|host| storage.mount_on(&host.name) == Some(IMAGE_DIRECTORY));
@@ -40,22 +40,25 @@ fn storage_class(cluster: &Cluster) -> Option<&str> {
 }
 
 fn cluster_patch() -> Patch {
-    // With the default of 5 s, lookups that reach a lost node's CoreDNS can block all of the gateway's workers for 40 s.
+    // With the default of 5 s, lookups that reach a lost node's CoreDNS can block all gateway workers for 40 s.
     let dns = json!({ "options": [{ "name": "timeout", "value": "1" }, { "name": "attempts", "value": "5" }] });
     // With a replica on every node, a required rule would block each rolling update.
-    let apart = |app: &str| crate::replicas::anti_affinity("app", app, 0);
+    let affinity = |app: &str| crate::replicas::anti_affinity("app", app, 0);
     let spread = |service: &services::Service| {
-        let spec = json!({ "affinity": apart(service.name), "tolerations": services::tolerations(), "dnsConfig": dns });
+        let spec =
+            json!({ "affinity": affinity(service.name), "tolerations": services::tolerations(), "dnsConfig": dns });
         (service.key.to_owned(), spec)
     };
-    let region = (read_replicas::KEYS.0.to_owned(), json!({ "affinity": apart(read_replicas::APP), "dnsConfig": dns }));
+    let region =
+        (read_replicas::KEYS.0.to_owned(), json!({ "affinity": affinity(read_replicas::APP), "dnsConfig": dns }));
     let spec: Map<_, _> = services::replicated().map(spread).chain([region]).collect();
-    // The operator sets the checksum again when it has reconciled all services, which is how a release sees its end.
+    // The operator sets the checksum again when it has reconciled all services, which marks the end of a release.
     let merge = json!({ "spec": spec, "status": { "specChecksum": "" } });
     Patch { kind: KIND.to_owned(), name: None, merge, required: false }
 }
 
-/// kube-proxy on the node that holds the address forwards port 443 to the console, so no ingress controller is necessary.
+/// The console's Service. kube-proxy on the node that holds the address forwards port 443 to it, so no ingress
+/// controller is necessary.
 fn console(address: &str) -> Value {
     json!({
         "apiVersion": "v1", "kind": "Service",

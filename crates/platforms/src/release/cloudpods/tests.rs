@@ -142,7 +142,7 @@ fn an_external_endpoint_gets_an_ingress_instead_of_the_service() {
 }
 
 #[test]
-fn images_follow_the_onecloudcluster() {
+fn hidden_images_are_derived_from_the_onecloudcluster_spec() {
     let images = |spec: Value| {
         let helper = json!({ "data": { "helperPod.yaml": "spec:\n  - name: a\n    image: h/busybox:1\n" } });
         Cloudpods.hidden_images(&release("", ""), &[&json!({ "kind": KIND, "spec": spec }), &helper])
@@ -163,7 +163,7 @@ fn images_follow_the_onecloudcluster() {
 }
 
 #[test]
-fn replicated_and_disabled_services_are_not_single() {
+fn single_parts_exclude_replicated_and_disabled_services() {
     let single = Cloudpods.single_parts(&cluster("install: {}", &patched("{ notify: { disable: true } }")));
     let names = ["region", "operator", "keystone", "notify"];
     let listed = names.map(|name| single.contains(&format!("default-cloudpods-{name}").as_str()));
@@ -171,7 +171,7 @@ fn replicated_and_disabled_services_are_not_single() {
 }
 
 #[test]
-fn replicas_are_added_after_the_first_complete_pass() {
+fn replicas_are_added_after_the_operators_first_reconciliation() {
     let (objects, release) = (Objects::installed(), release("install: {}", &patched("{ web: { replicas: 1 } }")));
     let replicas = || ["keystone", "web", "regionServer"].map(|key| objects.at(OBJECT)["spec"][key]["replicas"].take());
     let pending = || Cloudpods.converge(&release, &objects).err().map(|note| note.args["object"].clone());
@@ -197,21 +197,21 @@ fn replicas_are_added_after_the_first_complete_pass() {
 }
 
 #[test]
-fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
+fn region_read_replicas_are_added_and_are_upgraded_after_region() {
     let (objects, release) = (Objects::installed(), release("", ""));
     let converge = || Cloudpods.converge(&release, &objects).err().map(|note| note.args["object"].clone());
-    let (path, slaves) = (deployment_path, "default-cloudpods-region-slave");
+    let (path, replicas) = (deployment_path, "default-cloudpods-region-slave");
     let count = || objects.at(OBJECT)["spec"]["regionServer"]["slave_replicas"].take();
     let template = |name| objects.at(&path(name))["spec"]["template"].take();
     let known = json!({ "spec": { "regionServer": { "slave_replicas": 0 } }, "status": { "specChecksum": "a" } });
     objects.merge(OBJECT, &known).unwrap();
     assert_eq!((converge().unwrap().as_str(), count()), (KIND, json!(3)));
     objects.reconcile();
-    objects.merge(&path(slaves), &json!({ "metadata": { "uid": "u" }, "spec": { "replicas": 3 } })).unwrap();
-    assert_eq!(converge().unwrap(), slaves);
-    assert_eq!(template(slaves)["spec"]["tolerations"], json!(services::tolerations()));
+    objects.merge(&path(replicas), &json!({ "metadata": { "uid": "u" }, "spec": { "replicas": 3 } })).unwrap();
+    assert_eq!(converge().unwrap(), replicas);
+    assert_eq!(template(replicas)["spec"]["tolerations"], json!(services::tolerations()));
 
-    for name in [slaves].into_iter().chain(services::replicated().map(|service| service.deployment)) {
+    for name in [replicas].into_iter().chain(services::replicated().map(|service| service.deployment)) {
         assert_eq!(converge().unwrap(), name);
         objects.roll_out(name);
     }
@@ -220,7 +220,7 @@ fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
     assert_eq!(converge(), None);
 
     Cloudpods.prepare(&self::release("4.0.3", "4.0.2"), &objects).unwrap();
-    let (is_paused, region) = (|| objects.at(&path(slaves))["spec"]["paused"] == true, "default-cloudpods-region");
+    let (is_paused, region) = (|| objects.at(&path(replicas))["spec"]["paused"] == true, "default-cloudpods-region");
     assert!(!is_paused());
     Cloudpods.prepare(&release, &objects).unwrap();
     objects.merge(OBJECT, &json!({ "spec": { "version": "v4.0.3" } })).unwrap();
@@ -262,7 +262,7 @@ fn etcd_pods_are_deleted_only_if_their_quorum_cannot_return() {
 }
 
 #[test]
-fn an_upgrade_skips_no_minor_version() {
+fn an_upgrade_that_skips_a_minor_version_is_refused() {
     let allowed = |from, to| Cloudpods.check_upgrade(from, to).is_ok();
     assert!(allowed(Version(3, 11, 9), Version(3, 11, 14)) && allowed(Version(3, 11, 9), Version(4, 0, 3)));
     assert!(!allowed(Version(3, 11, 9), Version(4, 1, 0)) && !allowed(Version(3, 10, 9), Version(4, 0, 3)));

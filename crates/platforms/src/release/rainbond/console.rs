@@ -27,7 +27,7 @@ fn send(http: Http<'_>, request: &HttpRequest) -> Result<Value, Note> {
     })
 }
 
-/// The login reads only form fields.
+/// A form-encoded POST request. The login endpoint accepts no JSON.
 fn form(url: String, fields: &[(&str, &str)]) -> HttpRequest {
     let body = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish();
     let request = HttpRequest::new("POST", url).header("content-type", "application/x-www-form-urlencoded");

@@ -23,7 +23,7 @@ use crate::{rainbond, rainbond6};
 
 const COMPONENT: &str = "RbdComponent";
 const CLUSTER: &str = "RainbondCluster";
-/// The default of `Cluster.rainbondImageRepository`. Rainbond's code has it too, for images that no value selects.
+/// The default of `Cluster.rainbondImageRepository`. Rainbond also hard-codes it for images that have no value.
 const VENDOR_REPOSITORY: &str = "registry.cn-hangzhou.aliyuncs.com/goodrain";
 
 const PROFILE_5: Profile = Profile {
@@ -61,7 +61,7 @@ pub(super) enum Rainbond {
     V6,
 }
 
-/// The images of an RbdComponent. That of Rainbond 6's gateway joins two with `@`.
+/// The images of an RbdComponent. Rainbond 6's gateway joins two of them with `@`.
 fn component_images(component: &Value) -> Vec<&str> {
     let image = component["spec"]["image"].as_str().unwrap_or_default();
     match image.split_once('@') {

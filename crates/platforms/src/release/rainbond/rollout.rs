@@ -1,4 +1,4 @@
-//! Follows Rainbond's operator, and adds the replicas that must not start with the first one.
+//! Waits for Rainbond's operator to reconcile, and adds the replicas that must not start with the first one.
 
 use model::Version;
 use serde_json::{Value, json};
@@ -39,13 +39,14 @@ fn claims(release: &Release) -> impl Iterator<Item = (&String, &Value)> {
     release.settings["claims"].as_object().into_iter().flatten()
 }
 
-/// The operator uses an existing claim as it is. The claims of an adopted release stay too, with their data.
+/// The operator uses an existing claim as it is. An adopted release keeps its claims and their data.
 pub(super) fn create_claims(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     claims(release).try_for_each(|(_, claim)| kubernetes.create(&path("api/v1", "persistentvolumeclaims"), claim))
 }
 
-/// An operator that generates the ID lists it twice in the console's Deployment, and its successor only once. Every console
-/// pod would then be replaced just after the first operator's host has failed. An existing installation keeps its own ID.
+/// An operator that generates the ID lists it twice in the console's Deployment, and the next leader only once. Every
+/// console pod would then be replaced just after the first operator's host has failed. An existing installation keeps
+/// its ID.
 pub(super) fn create_enterprise_id(kubernetes: &dyn Kubernetes) -> Result<(), Note> {
     if kubernetes.get(&cluster_path())?.is_some() {
         return Ok(());
@@ -63,8 +64,8 @@ pub(super) fn running_version(kubernetes: &dyn Kubernetes) -> Result<Option<Vers
         let (_, tag) = component["spec"]["image"].as_str()?.rsplit_once(':')?;
         Version::parse(tag.split('-').next()?)
     };
-    let of = |name| kubernetes.get(&component_path(name)).map(|component| component.and_then(version));
-    Ok(of("rbd-api")?.max(of(CONSOLE)?))
+    let version_of = |name| kubernetes.get(&component_path(name)).map(|component| component.and_then(version));
+    Ok(version_of("rbd-api")?.max(version_of(CONSOLE)?))
 }
 
 pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {

@@ -37,7 +37,7 @@ fn is_air_gapped(cluster: &Cluster) -> bool {
     addresses::pair_service(cluster).is_some()
 }
 
-/// The suffix of applications' host names, unless the default works: `ADDRESS.nip.io` needs an IP address and public DNS.
+/// The suffix of applications' host names, unless the default works: `ADDRESS.nip.io` needs an IP and public DNS.
 fn application_domain(cluster: &Cluster) -> Option<String> {
     let endpoint = cluster.endpoint(model::PLATFORM)?;
     let address = addresses::address(cluster, endpoint);
@@ -48,8 +48,8 @@ fn application_domain(cluster: &Cluster) -> Option<String> {
     is_air_gapped(cluster).then(|| name.unwrap_or_else(|| addresses::endpoint_name(cluster, &endpoint.name)))
 }
 
-/// The settings of both versions. `shared` lists the components that need a ReadWriteMany claim for a second replica, each
-/// with the name and the size of the ReadWriteOnce claim that the operator would create.
+/// The settings of both versions. `shared` lists the components that need a ReadWriteMany claim for a second replica,
+/// each with the name and the size of the ReadWriteOnce claim that the operator would create.
 fn common(
     cluster: &Cluster,
     values: Value,
@@ -58,7 +58,7 @@ fn common(
 ) -> Result<Configuration, Note> {
     let nodes = cluster.workers().len();
     let replicas = nodes.min(2);
-    // The operator elects a leader.
+    // The operator uses leader election, so it can be replicated.
     let pod = json!({ "spec": { "affinity": anti_affinity("control-plane", OPERATOR, nodes) } });
     let mut patches = vec![patch("Deployment", OPERATOR, &json!({ "replicas": replicas, "template": pod }))];
     let domain = application_domain(cluster).map(|domain| json!({ "suffixHTTPHost": domain }));
@@ -85,7 +85,7 @@ pub(super) fn configure_6(site: Site<'_>, version: Version) -> Result<Configurat
     let mut shared = vec![(CONSOLE, ("rbd-app-ui-data", rainbond6::CONSOLE_GIB))];
     if has_built_in_registry(cluster) {
         shared.push((REGISTRY, rainbond6::REGISTRY_CLAIM));
-        // It replaces a published default. The operator reads it once, and gives it to the components and to pods.
+        // Replace the well-known default password. The operator reads it once, and passes it to components and pods.
         let missing = || Note::new("handover-no-password").with("user", PROFILE_6.administrator);
         let seed = site.passwords.get(PROFILE_6.administrator_secret).ok_or_else(missing)?;
         let password = helm::archive::sha256(format!("{REGISTRY} {}", seed.expose()).as_bytes());
@@ -102,9 +102,9 @@ pub(super) fn configure_6(site: Site<'_>, version: Version) -> Result<Configurat
     }
     let mut configuration = common(cluster, values, class, &shared)?;
     let nodes = cluster.workers().len();
-    let apart = ["rbd-api", "rbd-worker", CONSOLE].map(|name| (name, anti_affinity("name", name, nodes)));
-    let apart = apart.into_iter().chain([(REGISTRY, rainbond6::registry_affinity(nodes))]);
-    configuration.patches.extend(apart.map(|(name, rule)| patch(COMPONENT, name, &json!({ "affinity": rule }))));
+    let affinities = ["rbd-api", "rbd-worker", CONSOLE].map(|name| (name, anti_affinity("name", name, nodes)));
+    let affinities = affinities.into_iter().chain([(REGISTRY, rainbond6::registry_affinity(nodes))]);
+    configuration.patches.extend(affinities.map(|(name, rule)| patch(COMPONENT, name, &json!({ "affinity": rule }))));
     Ok(configuration)
 }
 
@@ -112,8 +112,8 @@ pub(super) fn configure_6(site: Site<'_>, version: Version) -> Result<Configurat
 pub(super) fn configure_5(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
     require_version(version, OLDEST_5)?;
     let cluster = site.cluster;
-    let written = json!(cluster.install().map(|install| &install.values));
-    let class = written.pointer(CLASS_5).and_then(Value::as_str).or(storage_class(cluster));
+    let from_file = json!(cluster.install().map(|install| &install.values));
+    let class = from_file.pointer(CLASS_5).and_then(Value::as_str).or(storage_class(cluster));
     let class = class.ok_or_else(|| Note::new("rainbond-install-storage"))?;
     let mut values = parse(&rainbond::values(site, version.2, Some(class))?)?;
     // The preflight checks cover these ports, and the hook's image has no fixed version.

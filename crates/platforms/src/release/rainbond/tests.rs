@@ -73,7 +73,7 @@ fn the_built_in_registry_is_on_the_virtual_ip_and_on_a_shared_volume() {
 }
 
 #[test]
-fn all_operators_of_a_new_installation_get_the_same_id() {
+fn all_rainbond_operator_pods_get_the_same_enterprise_id() {
     let release = release(&[NO_CLASS]).unwrap();
     let namespace = json!({ "metadata": { "uid": "0a-1b" } });
     let kubernetes = Mock { objects: [("namespaces", namespace)].into(), ..Mock::default() };
@@ -104,7 +104,7 @@ fn an_air_gapped_console_does_not_contact_the_vendor() {
 }
 
 #[test]
-fn files_that_cannot_work_are_refused() {
+fn unsupported_versions_and_missing_storage_classes_are_refused() {
     let own_class =
         ("install: {}", "install: { values: { Cluster: { RWX: { config: { storageClassName: ceph } } } } }");
     let cases: [(&[_], _); 4] = [
@@ -121,13 +121,13 @@ fn files_that_cannot_work_are_refused() {
 }
 
 #[test]
-fn local_volumes_leave_more_parts_single() {
+fn console_and_registry_are_single_replica_without_a_storage_class() {
     assert_eq!(V6.single_parts(&cluster(&[])), ["local-path-provisioner", "minio", "rbd-monitor", "rbd-mq"]);
     assert_eq!(V6.single_parts(&cluster(&[NO_CLASS]))[4..], [CONSOLE, REGISTRY]);
 }
 
 #[test]
-fn the_operators_images_are_listed() {
+fn hidden_images_include_those_that_the_rainbond_operator_starts() {
     let component =
         |name, image| json!({ "kind": COMPONENT, "metadata": { "name": name }, "spec": { "image": image } });
     let objects = [
@@ -142,7 +142,7 @@ fn the_operators_images_are_listed() {
     assert!(images.contains(&format!("{VENDOR_REPOSITORY}/rbd-init-probe:v5.17.3-release")));
 }
 
-/// Has one object for each kind, whatever its name.
+/// A Kubernetes API that returns one object per kind, whatever name is requested.
 #[derive(Default)]
 struct Mock {
     objects: BTreeMap<&'static str, Value>,
@@ -179,11 +179,11 @@ impl Kubernetes for Mock {
 }
 
 #[test]
-fn the_second_replica_follows_the_first_and_needs_a_shared_volume() {
+fn the_console_scales_to_two_once_ready_and_only_on_a_shared_volume() {
     let (image, scale) = ("r/rainbond:v6.9.5-release", json!({ "spec": { "replicas": 2 } }));
-    let seen = |generation| json!({ "annotations": { "quorate.dev/cluster-generation": generation } });
+    let metadata = |generation| json!({ "annotations": { "quorate.dev/cluster-generation": generation } });
     for (generation, running, [replicas, available], mode, is_done, sent) in [
-        ("2", image, [2, 2], "ReadWriteMany", false, Some(json!({ "metadata": seen("3") }))),
+        ("2", image, [2, 2], "ReadWriteMany", false, Some(json!({ "metadata": metadata("3") }))),
         ("3", "r/rainbond:old", [2, 2], "ReadWriteMany", false, None),
         ("3", image, [1, 0], "ReadWriteMany", false, None),
         ("3", image, [1, 1], "ReadWriteMany", false, Some(scale)),
@@ -194,7 +194,7 @@ fn the_second_replica_follows_the_first_and_needs_a_shared_volume() {
         let spec = json!({ "replicas": replicas, "template": { "spec": pod } });
         let objects = BTreeMap::from([
             ("rainbondclusters", json!({ "metadata": { "generation": 3 } })),
-            ("rbdcomponents", json!({ "metadata": seen(generation), "spec": { "image": image } })),
+            ("rbdcomponents", json!({ "metadata": metadata(generation), "spec": { "image": image } })),
             ("deployments", json!({ "spec": spec, "status": { "availableReplicas": available } })),
             ("persistentvolumeclaims", json!({ "spec": { "accessModes": [mode] } })),
         ]);

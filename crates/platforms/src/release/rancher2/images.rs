@@ -11,7 +11,7 @@ use wire::platform::Release;
 const OVERRIDE: &str = "quorateImages";
 const NAMES: [&str; 7] =
     ["shell", "rancher-webhook", "fleet", "fleet-agent", "turtles", "cluster-api-controller", "kuberlr-kubectl"];
-/// In the order of [`NAMES`], because the chart does not reveal them. The first five are from `build.yaml` in
+/// Image tags in the order of [`NAMES`]; the chart does not list them. The first five are from `build.yaml` in
 /// rancher/rancher. The others are from `config-community.yaml` and the chart of that version of rancher/turtles.
 const TAGS: &[(Version, &str)] = &[
     (Version(2, 13, 1), "0.6.1 0.9.1 0.14.1 0.14.1 0.25.1 1.10.6 5.0.0"),
@@ -34,7 +34,7 @@ fn tags(version: Version) -> Option<&'static str> {
     TAGS.iter().find(|(known, _)| *known == version).map(|(_, tags)| *tags)
 }
 
-/// Connected nodes pull whatever Rancher asks for, but a bundle without these images would be useless.
+/// Refuses an air-gapped cluster if the image tags are unknown: its bundle would lack them. Other clusters pull them.
 pub(super) fn require_known(cluster: &Cluster, version: Version) -> Result<(), Note> {
     let is_listed = cluster.install().and_then(|install| install.values.get(OVERRIDE)).is_some_and(Value::is_array);
     if cluster.bootstrap.is_none() || is_listed || tags(version).is_some() {

@@ -1,4 +1,4 @@
-//! Rancher 2. Its values and its Service are those of `handover` ([`crate::rancher2`]).
+//! The Helm release of Rancher 2. It shares its values and its Service with `handover` ([`crate::rancher2`]).
 
 mod images;
 mod monitor;
@@ -42,7 +42,7 @@ fn pending(what: &str) -> Note {
     Note::new("platform-rancher2-awaited").with("what", what)
 }
 
-/// An object that Rancher creates while it starts.
+/// Gets an object that Rancher creates at startup, or returns [`pending`].
 fn require(kubernetes: &dyn Kubernetes, path: &str) -> Result<Value, Note> {
     kubernetes.get(path)?.ok_or_else(|| pending(path))
 }
@@ -95,7 +95,7 @@ impl Definition for Rancher2 {
             ("fleet-controller", is_alone),
             ("gitjob", is_alone),
             ("helmops", is_alone),
-            // Its number of replicas would apply to every downstream cluster too.
+            // Its replica count would apply to every downstream cluster too.
             ("fleet-agent", true),
             ("rancher-turtles-controller-manager", true),
             ("capi-controller-manager", true),
@@ -115,7 +115,7 @@ impl Definition for Rancher2 {
         Ok(tag.into_iter().chain(chart).filter_map(Version::parse).max())
     }
 
-    /// Rancher signs its certificate with `tls-rancher`, and hands `tls-ca` to its agents. Existing Secrets stay.
+    /// Rancher signs its certificate with `tls-rancher`, and gives `tls-ca` to its agents. Existing Secrets are kept.
     fn prepare(&self, _release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
         let secrets = format!("/api/v1/namespaces/{NAMESPACE}/secrets");
         let create = |name: &str, kind: &str, data: Value| {
@@ -163,7 +163,7 @@ impl Definition for Rancher2 {
         if require(kubernetes, &format!("{MANAGEMENT}/users?limit=1"))?["items"][0].is_null() {
             return Err(pending(PROFILE.administrator));
         }
-        // Registered clusters depend on this URL, so an existing one stays.
+        // Registered clusters depend on this URL, so an existing value is kept.
         let server_url = format!("{MANAGEMENT}/settings/server-url");
         if require(kubernetes, &server_url)?["value"].as_str().is_none_or(str::is_empty) {
             let url = job.release.values["hostname"].as_str().map(|hostname| format!("https://{hostname}"));

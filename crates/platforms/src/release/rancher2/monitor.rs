@@ -85,7 +85,7 @@ pub(super) fn log_in(http: Http<'_>, url: &str, account: &Account) -> Result<Ses
     let token = response.header("set-cookie").find_map(|cookie| cookie.strip_prefix("R_SESS=")?.split(';').next());
     let token = token.filter(|token| !token.is_empty()).ok_or_else(|| unexpected(&request.url))?;
     let session = Session { token: Secret::new(token.to_owned()), user_id: String::new() };
-    // Each session is an object in etcd for 16 hours, so an unusable one is ended too.
+    // Each session is an object in etcd for 16 hours, so log out of an unusable one.
     read(http, url, &session).inspect_err(|_| drop(log_out(http, url, &session)))?;
     Ok(session)
 }

@@ -31,7 +31,7 @@ fn account() -> Account {
     Account { user: MONITOR.to_owned(), password: Secret::new("password".to_owned()) }
 }
 
-/// Objects by their paths. A patch replaces its object, so that a test sees what was sent.
+/// A mock Kubernetes API. A patch replaces its object, so that a test sees what was sent.
 #[derive(Default)]
 struct Api(RefCell<BTreeMap<String, Value>>);
 
@@ -87,7 +87,7 @@ fn the_webhook_is_replicated_where_its_chart_allows() {
     }
 }
 
-/// An API server without its own replica keeps calling that of a lost node, and logins through it fail meanwhile.
+/// An API server without a local webhook replica keeps calling the replica on a lost node, and its logins fail.
 #[test]
 fn webhook_replicas_never_share_a_node_unless_that_would_block_rolling_updates() {
     for (minor, is_required) in [(30, false), (31, true)] {
@@ -101,7 +101,7 @@ fn webhook_replicas_never_share_a_node_unless_that_would_block_rolling_updates()
 }
 
 #[test]
-fn images_follow_the_version_the_registry_and_the_operators_list() {
+fn images_depend_on_the_version_the_registry_and_the_override_list() {
     for (version, values, count, expected) in [
         ("2.15.0", "{}", 7, Some("rancher/rancher-webhook:v0.11.0")),
         ("2.13.8", "{ systemDefaultRegistry: hub.example.com/ }", 7, Some("hub.example.com/rancher/fleet:v0.14.9")),
@@ -126,7 +126,7 @@ fn the_ca_is_generated_once() {
 }
 
 #[test]
-fn a_release_waits_for_the_new_webhook() {
+fn converge_waits_for_the_webhook_version_replicas_and_rules() {
     let (old, new, app) =
         ("109.0.5+up0.10.9", "110.0.0+up0.11.0", "/apis/catalog.cattle.io/v1/namespaces/cattle-system");
     for (chart, replicas, rules, expected) in [
@@ -158,7 +158,7 @@ fn the_installed_version_is_the_newer_of_chart_and_image() {
 }
 
 #[test]
-fn accounts_follow_the_administrator_and_keep_an_existing_server_url() {
+fn create_accounts_waits_for_the_admin_and_keeps_an_existing_server_url() {
     let job = Job {
         release: release("2.15.0"),
         public: release("2.15.0"),
@@ -185,7 +185,7 @@ fn accounts_follow_the_administrator_and_keep_an_existing_server_url() {
 }
 
 #[test]
-fn a_login_needs_a_usable_session_and_ends_any_other() {
+fn login_verifies_the_session_and_logs_out_if_it_is_unusable() {
     let (cookie, secret) = ("R_SESS=token-a:key; Path=/; HttpOnly; Secure", r#"{"kind":"Secret"}"#);
     for (login, cookie, read, body, error, last) in [
         (200, cookie, 200, secret, None, "/quorate-probe"),
@@ -210,7 +210,7 @@ fn a_login_needs_a_usable_session_and_ends_any_other() {
 }
 
 #[test]
-fn a_written_text_is_read_back() {
+fn the_probe_secret_is_written_and_read_back() {
     let secret = RefCell::new(json!({ "kind": "Secret" }));
     let http = |request: &HttpRequest| {
         if let Some(patch) = &request.body {

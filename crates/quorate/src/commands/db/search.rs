@@ -1,4 +1,4 @@
-//! `quorate db search`: when a table was dropped or truncated, and the restore that stops just before that.
+//! `quorate db search`: finds DROP and TRUNCATE statements, and prints the restore command that stops before each.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -89,8 +89,8 @@ fn show(result: &SearchResult, texts: &Texts) {
 }
 
 fn show_statement(found: &FoundStatement, texts: &Texts) {
-    let other = if found.of_another { format!("  ({})", texts.plain("search-of-another")) } else { String::new() };
-    println!("{}  GTID {}{other}", time(found.at_s), printable(&found.gtid));
+    let origin = if found.of_another { format!("  ({})", texts.plain("search-of-another")) } else { String::new() };
+    println!("{}  GTID {}{origin}", time(found.at_s), printable(&found.gtid));
     println!("  {BOLD}{}{BOLD:#}", printable(&found.statement));
     let until = ("until", found.until.clone());
     let restore = match &found.backup {

@@ -44,17 +44,18 @@ fn show(status: &DatabaseStatus, texts: &Texts) {
         Topology::Single { hosts } => single(hosts, texts),
         Topology::External { address } => println!("{}", texts.get("db-external", &[("address", address.clone())])),
     }
-    let troubled = status.problems.iter().filter(|(host, _)| !status.unreachable.contains_key(host));
-    // Some notes begin with the host themselves.
-    let of_host = |(host, note): (&HostName, &Note)| {
+    let problems = status.problems.iter().filter(|(host, _)| !status.unreachable.contains_key(host));
+    // Some notes already begin with the host name.
+    let with_host = |(host, note): (&HostName, &Note)| {
         let text = texts.note(note);
         if text.starts_with(host.as_str()) { text } else { format!("{host}: {text}") }
     };
-    let of_hosts = status.unreachable.iter().chain(troubled.map(|(host, note)| (host, note))).map(of_host);
+    let host_lines = status.unreachable.iter().chain(problems.map(|(host, note)| (host, note))).map(with_host);
     let import = status.import.as_ref().map(ops::import::summary);
     let import = import.map(|summary| Note::new("import-in-db-status").with_note("summary", &summary));
-    let said = of_hosts.chain(status.notes.iter().chain(&status.transfers).chain(&import).map(|note| texts.note(note)));
-    for (number, line) in said.collect::<Vec<_>>().iter().flat_map(|text| text.lines()).enumerate() {
+    let paragraphs =
+        host_lines.chain(status.notes.iter().chain(&status.transfers).chain(&import).map(|note| texts.note(note)));
+    for (number, line) in paragraphs.collect::<Vec<_>>().iter().flat_map(|text| text.lines()).enumerate() {
         println!("{}{}", if number == 0 { "\n" } else { "" }, printable(line));
     }
     if let Topology::Galera(galera) = &status.topology
@@ -67,8 +68,8 @@ fn show(status: &DatabaseStatus, texts: &Texts) {
 
 fn print_table(columns: &[&str], rows: impl Iterator<Item = Vec<String>>, texts: &Texts) {
     let heading = columns.iter().map(|column| texts.plain(column)).collect();
-    for (place, line) in table(&Vec::from_iter(std::iter::once(heading).chain(rows))).into_iter().enumerate() {
-        if place == 0 { println!("{BOLD}{line}{BOLD:#}") } else { println!("{line}") }
+    for (index, line) in table(&Vec::from_iter(std::iter::once(heading).chain(rows))).into_iter().enumerate() {
+        if index == 0 { println!("{BOLD}{line}{BOLD:#}") } else { println!("{line}") }
     }
 }
 
@@ -119,9 +120,9 @@ fn replication(ReplicationStatus { primary, record, hosts, durability, blocks }:
             (true, true) => texts.plain("db-nobody-waits"),
         };
         let arguments = [("epoch", record.epoch.to_string()), ("primary", record.primary.clone()), ("sync", sync)];
-        let leads = primary.as_ref().is_some_and(|primary| primary.0 == record.primary);
-        let is_silent = hosts.iter().any(|(host, replica)| host.0 == record.primary && replica.status.is_none());
-        let summary = match (leads, is_silent) {
+        let is_current = primary.as_ref().is_some_and(|primary| primary.0 == record.primary);
+        let is_unresponsive = hosts.iter().any(|(host, replica)| host.0 == record.primary && replica.status.is_none());
+        let summary = match (is_current, is_unresponsive) {
             (true, _) => "db-record",
             (false, true) => "db-record-unreachable",
             (false, false) => "db-record-last",
@@ -132,11 +133,11 @@ fn replication(ReplicationStatus { primary, record, hosts, durability, blocks }:
         };
         println!("{}\n{}\n", printable(&texts.get(summary, &arguments)), texts.plain(durability));
     }
-    let alone = if *blocks { "db-role-primary-waits" } else { "db-role-primary-alone" };
+    let unreplicated_role = if *blocks { "db-role-primary-waits" } else { "db-role-primary-alone" };
     let rows = hosts.iter().map(|(host, replica)| {
         let synchronous = record.as_ref().is_some_and(|record| record.sync.contains(&host.0));
         let (role, log, lag) = match &replica.status {
-            Some(status) => (role(status, alone, synchronous, texts), log(status), lag(status)),
+            Some(status) => (role(status, unreplicated_role, synchronous, texts), log(status), lag(status)),
             None => (texts.plain("db-role-silent"), "-".into(), "-".into()),
         };
         vec![host.to_string(), role, log, lag, texts.note(&replica.if_lost)]
@@ -145,10 +146,10 @@ fn replication(ReplicationStatus { primary, record, hosts, durability, blocks }:
     print_table(&columns, rows, texts);
 }
 
-fn role(status: &Status, alone: &str, synchronous: bool, texts: &Texts) -> String {
+fn role(status: &Status, unreplicated_role: &str, synchronous: bool, texts: &Texts) -> String {
     let why = status.why.as_deref().map(|why| texts.reason(why)).unwrap_or_default();
-    let word = match status.state {
-        MemberState::Primary if status.asynchronous => texts.plain(alone),
+    let label = match status.state {
+        MemberState::Primary if status.asynchronous => texts.plain(unreplicated_role),
         MemberState::Primary => texts.plain("db-role-primary"),
         MemberState::Following if !why.is_empty() => return texts.get("db-role-waiting", &[("why", why)]),
         MemberState::Following if synchronous => texts.plain("db-role-synchronous"),
@@ -158,7 +159,7 @@ fn role(status: &Status, alone: &str, synchronous: bool, texts: &Texts) -> Strin
         MemberState::Fencing => return texts.get("db-role-fencing", &[("why", why)]),
         MemberState::Starting => texts.plain("db-role-starting"),
     };
-    if status.coordinated { word } else { format!("{word} {}", texts.plain("db-role-uncoordinated")) }
+    if status.coordinated { label } else { format!("{label} {}", texts.plain("db-role-uncoordinated")) }
 }
 
 fn log(status: &Status) -> String {

@@ -24,14 +24,14 @@ fn failed(path: &Path, error: impl Display) -> Failure {
 /// Writes files that only this user can read. If any existing file was not written by Quorate, nothing is written.
 pub fn write(directory: &Path, files: &[(&str, Secret)]) -> Result<(), Failure> {
     let list = directory.join(WRITTEN);
-    let mut written = fs::read_to_string(&list).unwrap_or_default();
+    let mut checksums = fs::read_to_string(&list).unwrap_or_default();
     for (name, content) in files {
         let (path, wanted) = (directory.join(name), line(name, content.expose().as_bytes()));
-        if !written.contains(&wanted) {
-            written += &wanted;
+        if !checksums.contains(&wanted) {
+            checksums += &wanted;
         }
         match fs::read(&path) {
-            Ok(there) if written.contains(&line(name, &there)) => {}
+            Ok(existing) if checksums.contains(&line(name, &existing)) => {}
             Ok(_) => {
                 return Err(Failure::input(Note::new("handover-file-differs").with("path", path.display())));
             }
@@ -40,7 +40,7 @@ pub fn write(directory: &Path, files: &[(&str, Secret)]) -> Result<(), Failure> 
         }
     }
     // The checksums are written first, so that the files of an interrupted run do not look edited.
-    write_private(&list, written.as_bytes()).map_err(|error| failed(&list, error))?;
+    write_private(&list, checksums.as_bytes()).map_err(|error| failed(&list, error))?;
     files.iter().try_for_each(|(name, content)| {
         let path = directory.join(name);
         write_private(&path, content.expose().as_bytes()).map_err(|error| failed(&path, error))

@@ -21,8 +21,8 @@ pub enum Action {
     Hook(linux::StorageHook),
 }
 
-pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
-    match work {
+pub fn run(action: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
+    match action {
         Action::Backup(args) => block_on(backup::take(args, texts))?,
         Action::Restore(args) => block_on(backup::restore(args, texts))?,
         Action::Hook(hook) => linux::run_storage_hook(hook)?,

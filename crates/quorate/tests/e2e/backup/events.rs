@@ -16,8 +16,8 @@ fn sql(demo: &Demo, host: &str, statement: &str) -> String {
 
 /// The writer, according to a member other than `lost`.
 fn writer(demo: &Demo, lost: &str) -> String {
-    let witness = HOSTS.into_iter().find(|h| *h != lost).unwrap();
-    demo.try_sh(witness, "mariadb -NBe 'SELECT host FROM quorate.writer'").1.trim().to_owned()
+    let observer = HOSTS.into_iter().find(|h| *h != lost).unwrap();
+    demo.try_sh(observer, "mariadb -NBe 'SELECT host FROM quorate.writer'").1.trim().to_owned()
 }
 
 fn await_event_on(demo: &Demo, host: &str) {
@@ -61,10 +61,10 @@ fn scheduled_events_run_on_the_writer_and_survive_a_restore() {
     sql(&demo, &writer(&demo, ""), "DELETE FROM ticks WHERE host <> 'off'");
     await_event_on(&demo, &writer(&demo, ""));
     let off = sql(&demo, &second, "SELECT COUNT(*) FROM ticks WHERE host = 'off'");
-    assert_eq!(off.trim(), "0", "an event that was disabled stays so");
+    assert_eq!(off.trim(), "0", "a disabled event stays disabled");
     let running = HOSTS.map(|h| sql(&demo, h, "SELECT status FROM mysql.event WHERE name = 'tick'"));
     assert_eq!(running.iter().filter(|s| s.trim() == "ENABLED").count(), 1, "{running:?}");
-    a_package_view_rolls_the_load_back(&demo);
+    a_view_that_calls_a_package_fails_and_rolls_back_the_restore(&demo);
 }
 
 const PACKAGE: &str = "
@@ -79,11 +79,11 @@ CREATE VIEW v AS SELECT p.one() AS one, id FROM t;
 
 /// The server's stored definition of a view that calls a package cannot recreate the view. The load therefore fails
 /// after the package is loaded, and must be rolled back completely.
-fn a_package_view_rolls_the_load_back(demo: &Demo) {
+fn a_view_that_calls_a_package_fails_and_rolls_back_the_restore(demo: &Demo) {
     demo.sh("node1", &format!("mariadb <<'EOF'\n{PACKAGE}\nEOF"));
     demo.run(&["db", "backup"]).expect(0);
     let failed = demo.run(&["db", "restore", "latest", "--schema", "ora", "--as", "ora2", "--yes"]).expect(1);
     assert!(failed.stderr.says(msg!("note-backup-load-undone")), "{}", failed.stderr);
-    let left = "SELECT schema_name FROM information_schema.schemata WHERE schema_name REGEXP '^(quorate_|ora2)'";
-    assert_eq!(sql(demo, "node1", left), "");
+    let leftovers = "SELECT schema_name FROM information_schema.schemata WHERE schema_name REGEXP '^(quorate_|ora2)'";
+    assert_eq!(sql(demo, "node1", leftovers), "");
 }

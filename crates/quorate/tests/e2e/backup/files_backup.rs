@@ -33,23 +33,31 @@ const TARGET: &str = "/srv/backup/demo/files";
 
 /// The metadata, checksums and an extended attribute of the files in a directory.
 fn describe_files(demo: &Demo, directory: &str) -> String {
-    let each = "find app other -printf '%p %y %U:%G %m %l\\n' -type f -printf '%n %Ts\\n' -exec sha256sum {} + | sort";
+    let list_files =
+        "find app other -printf '%p %y %U:%G %m %l\\n' -type f -printf '%n %Ts\\n' -exec sha256sum {} + | sort";
     demo.sh(
         "node3",
-        &format!("cd {directory} && {each} && python3 -c 'import os; print(os.getxattr(\"other/f\", \"user.k\"))'"),
+        &format!(
+            "cd {directory} && {list_files} && python3 -c 'import os; print(os.getxattr(\"other/f\", \"user.k\"))'"
+        ),
     )
 }
 
 /// Files that are being replaced do not fail the backup, and the other files in it are complete.
-fn while_files_are_replaced(demo: &Demo) {
-    let all = "for n in $(seq 30); do yes | head -c 200000 > new && mv new f$n; done";
+fn backup_succeeds_while_files_are_replaced(demo: &Demo) {
+    let replace_files = "for n in $(seq 30); do yes | head -c 200000 > new && mv new f$n; done";
     eventually("the storage is back", LIMIT, || demo.status().code == 0);
     demo.sh(
         "node2",
-        &format!("mkdir /grdata/live && cd /grdata/live && {all} && for n in $(seq 30); do echo $n > still$n; done"),
+        &format!(
+            "mkdir /grdata/live && cd /grdata/live && {replace_files} && for n in $(seq 30); do echo $n > still$n; done"
+        ),
     );
-    let again = format!("while :; do {all}; done").replace('$', "$$");
-    demo.sh("node2", &format!("systemd-run --quiet --unit live --working-directory /grdata/live sh -c '{again}'"));
+    let replace_forever = format!("while :; do {replace_files}; done").replace('$', "$$");
+    demo.sh(
+        "node2",
+        &format!("systemd-run --quiet --unit live --working-directory /grdata/live sh -c '{replace_forever}'"),
+    );
     demo.run(&["storage", "backup"]).expect(0);
     demo.sh("node2", "systemctl stop live");
     demo.run(&["storage", "restore", "latest", "--path", "live", "--as", "busy"]).expect(0);
@@ -74,7 +82,7 @@ fn the_shared_files_are_restored_unchanged() {
 
     demo.sh("node2", "rm -r /grdata/app && echo two > /grdata/other/f");
     assert!(demo.run(&["storage", "backup"]).expect(0).stdout.says(msg!("files-verified")));
-    let restore = |words: &[&str]| demo.run(&[&["storage", "restore"], words].concat());
+    let restore = |args: &[&str]| demo.run(&[&["storage", "restore"], args].concat());
     restore(&[first]).expect(0);
     assert_eq!(describe_files(&demo, &format!("/grdata/restored-{first}")), before);
     // A host that has read a file sees another host's change up to a second late.
@@ -100,7 +108,7 @@ fn the_shared_files_are_restored_unchanged() {
     assert!(demo.run(&["storage", "backup"]).expect(1).stderr.says(msg!("note-files-unreadable")));
     demo.sh("node1", "systemctl start quorate-mount");
     assert_eq!(demo.sh("node1", &format!("ls -A {TARGET} | wc -l")), "4\n");
-    while_files_are_replaced(&demo);
+    backup_succeeds_while_files_are_replaced(&demo);
     eventually("all is well", LIMIT, || demo.status().code == 0);
 }
 

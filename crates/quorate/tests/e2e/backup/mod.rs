@@ -45,40 +45,40 @@ fn names(listed: &serde_json::Value) -> Vec<String> {
 
 /// Replaces the backup key, as if the cluster had been recreated without the old one.
 #[track_caller]
-fn each_backup_is_opened_with_its_own_key(demo: &Demo, key: &str, first: &str) {
-    let other = ::backup::seal::new_identity();
-    demo.sh("node1", &format!("sed -i 's/{key}/{}/' /var/lib/quorate/state.json", other.expose()));
+fn each_backup_is_decrypted_with_its_own_key(demo: &Demo, key: &str, first: &str) {
+    let new_key = ::backup::seal::new_identity();
+    demo.sh("node1", &format!("sed -i 's/{key}/{}/' /var/lib/quorate/state.json", new_key.expose()));
     demo.apply().expect(0);
     let keys = demo.state().join("quorate/solo");
     let read = |path: &Path| std::fs::read_to_string(path).unwrap();
-    assert_eq!(read(&keys.join("backup.key")), other.expose());
+    assert_eq!(read(&keys.join("backup.key")), new_key.expose());
     let kept = std::fs::read_dir(&keys).unwrap().flatten().map(|e| e.path());
     let kept = kept.into_iter().find(|p| p.to_string_lossy().contains("backup-until-")).unwrap();
     assert_eq!(read(&kept), key);
 
     let list = || demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
     let before = names(&list());
-    let replace = |schema: &str, words: &[&str]| {
-        demo.run(&[&["db", "restore", first, "--schema", schema, "--replace", "--yes", "--json"], words].concat())
+    let replace = |schema: &str, args: &[&str]| {
+        demo.run(&[&["db", "restore", first, "--schema", schema, "--replace", "--yes", "--json"], args].concat())
     };
     // A failed replacement leaves no safety backup.
     replace("nosuch", &[]).expect(1);
     assert_eq!(names(&list()), before);
     replace("platform", &[]).expect(0);
     // If the state directory lacks the key, `--key` supplies it.
-    let elsewhere = demo.directory().join("old.key");
-    std::fs::rename(kept, &elsewhere).unwrap();
+    let moved_key = demo.directory().join("old.key");
+    std::fs::rename(kept, &moved_key).unwrap();
     let missing = replace("platform", &[]).expect(1);
     assert!(missing.stderr.contains("--key"), "{}", missing.stderr);
-    let replaced = replace("platform", &["--key", elsewhere.to_str().unwrap()]).expect(0).json();
+    let replaced = replace("platform", &["--key", moved_key.to_str().unwrap()]).expect(0).json();
     let listed = list();
     assert_eq!(names(&listed).len(), before.len() + 2, "{listed}");
     let saved = listed["backups"].as_array().unwrap().last().unwrap();
     assert!(saved["record"]["name"] == replaced["savedAs"] && saved["record"]["heldUntilS"].is_i64(), "{listed}");
     // `latest` ignores the safety backups.
-    let latest = demo.run(&["db", "restore", "latest", "--json", "--key", elsewhere.to_str().unwrap()]);
+    let latest = demo.run(&["db", "restore", "latest", "--json", "--key", moved_key.to_str().unwrap()]);
     assert_eq!(latest.expect(0).json()["backup"], *before.last().unwrap());
-    std::fs::copy(&elsewhere, keys.join("backup-old.key")).unwrap();
+    std::fs::copy(&moved_key, keys.join("backup-old.key")).unwrap();
 }
 
 /// Columns whose values a dump can lose, or lose in part.
@@ -97,7 +97,7 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
     let sql = |statement: &str| demo.sh("node1", &format!("mariadb -NBe \"{statement}\""));
     sql("CREATE TABLE platform.orders (id INT PRIMARY KEY); INSERT INTO platform.orders VALUES (1), (2)");
 
-    // A transfer of binary logs that meets a restart leaves the cluster healthy.
+    // Binlog archiving that fails during a server restart leaves the cluster healthy.
     demo.sh("node1", "systemctl stop quorate-binlogs.timer; systemctl start quorate-binlogs; systemctl stop mariadb");
     demo.sh("node1", "! systemctl start quorate-binlogs && systemctl start mariadb");
     eventually("only the stopped timer is reported", Duration::from_secs(120), || {
@@ -110,46 +110,46 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
     demo.wait_for_recovery("the server is back");
 
     let watch = Watch::start();
-    let made = demo.run(&["db", "backup", "--json"]).expect(0).json();
-    assert!(made["backup"]["verified"]["tables"].as_u64().unwrap() > 1, "{made}");
-    let first = made["backup"]["record"]["name"].as_str().unwrap().to_owned();
+    let created = demo.run(&["db", "backup", "--json"]).expect(0).json();
+    assert!(created["backup"]["verified"]["tables"].as_u64().unwrap() > 1, "{created}");
+    let first = created["backup"]["record"]["name"].as_str().unwrap().to_owned();
     sql("INSERT INTO platform.orders VALUES (3)");
     // A statement larger than the server's maximum packet size.
     sql("CREATE TABLE \\`web-shop\\`.items SELECT seq id, REPEAT(MD5(seq), 32) v FROM platform.orders, \
          platform.seq_1_to_40000 WHERE id = 1");
-    // Make the replay long enough for the watch to see it.
+    // Make the replay long enough for the process watcher to see it.
     sql("INSERT INTO platform.orders SELECT seq FROM platform.orders, platform.seq_10_to_100000 WHERE id = 1");
     sql("DELETE FROM platform.orders WHERE id >= 10");
     let before = timestamp_between_writes(&demo);
     sql("DROP TABLE platform.orders");
-    let at = ["--until", &before];
-    let restored = demo.run(&[&["db", "restore", &first, "--json"], &at[..]].concat()).expect(0).json();
+    let until_args = ["--until", &before];
+    let restored = demo.run(&[&["db", "restore", &first, "--json"], &until_args[..]].concat()).expect(0).json();
     let platform = restored["schemas"].as_array().unwrap().iter().find(|s| s["name"] == "platform").unwrap();
     assert_eq!((platform["tables"].as_u64(), platform["rows"].as_u64()), (Some(1), Some(3)), "{restored}");
     let shop = restored["schemas"].as_array().unwrap().iter().find(|s| s["name"] == "web-shop").unwrap();
     assert_eq!(shop["rows"], 40_000, "{restored}");
     let table = ["db", "restore", "latest", "--table", "platform.orders", "--table", "web-shop.items", "--yes"];
-    demo.run(&[&table[..], &at].concat()).expect(0);
+    demo.run(&[&table[..], &until_args].concat()).expect(0);
     assert_eq!(sql("SELECT GROUP_CONCAT(id ORDER BY id) FROM platform.orders_restored"), "1,2,3\n");
     let sum = |table: &str| sql(&format!("SELECT COUNT(*), SUM(CRC32(CONCAT(id, v))) FROM \\`web-shop\\`.{table}"));
     assert!(sum("items").starts_with("40000\t") && sum("items") == sum("items_restored"));
     let load = ["db", "restore", "latest", "--schema", "platform", "--as", "rescued", "--yes"];
-    demo.run(&[&load[..], &at].concat()).expect(0);
+    demo.run(&[&load[..], &until_args].concat()).expect(0);
     assert_eq!(sql("SELECT GROUP_CONCAT(id ORDER BY id) FROM rescued.orders"), "1,2,3\n");
-    assert!(sql("SHOW GRANTS FOR platform").contains("ON `rescued`.*"), "who has the original may look at it");
+    assert!(sql("SHOW GRANTS FOR platform").contains("ON `rescued`.*"), "the grants are copied");
     // Existing tables are not overwritten.
-    let occupied = demo.run(&[&load[..], &at].concat()).expect(1);
+    let occupied = demo.run(&[&load[..], &until_args].concat()).expect(1);
     assert!(occupied.stderr.contains("--replace"), "{}", occupied.stderr);
     let watched = watch.stop();
     let state: serde_json::Value = serde_json::from_str(&demo.sh("node1", "cat /var/lib/quorate/state.json")).unwrap();
     let key = state["secrets"]["backup"]["identity"].as_str().unwrap().to_owned();
-    assert!(watched.saw("--stream=mbstream") && watched.saw("--relay-log=relay"), "the watch sees what it must");
+    assert!(watched.saw("--stream=mbstream") && watched.saw("--relay-log=relay"), "the watcher missed a process");
     assert!(!watched.saw(&key), "the key was on a command line or in an environment");
-    let elsewhere = "grep -rlaF -f - /etc /run /tmp /mnt /var/log /usr/local /root 2>/dev/null || true";
-    let found = demo.lab.exec_with_stdin("node1", &["sh", "-c", elsewhere], key.as_bytes()).unwrap();
-    assert_eq!(found.stdout, "", "the key is kept with the cluster's state alone");
+    let grep_key = "grep -rlaF -f - /etc /run /tmp /mnt /var/log /usr/local /root 2>/dev/null || true";
+    let found = demo.lab.exec_with_stdin("node1", &["sh", "-c", grep_key], key.as_bytes()).unwrap();
+    assert_eq!(found.stdout, "", "only the cluster state contains the key");
 
-    // The scheduled backup runs too. The backup from before the mistake is kept, although retention is one per day.
+    // The scheduled backup runs too. The backup from before the DROP is kept, although retention is one per day.
     // Remove its cluster field, which older versions did not write: the key must identify its owner.
     demo.sh("node1", &format!("sed -i '/\"cluster\"/d' /mnt/backup/solo/base/{first}.json"));
     demo.sh("node1", &format!("{ALWAYS_DUE}; systemctl start quorate-backup"));
@@ -157,9 +157,9 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
     let names = names(&listed);
     assert!(names.len() == 2 && names[0] == first, "{listed}");
     assert!(listed["backups"][1]["verified"].is_object(), "{listed}");
-    let of = |n: usize| &listed["backups"][n]["record"]["cluster"];
-    assert!(of(0).is_string() && of(0) == of(1), "{listed}");
-    each_backup_is_opened_with_its_own_key(&demo, &key, &first);
+    let cluster_of = |n: usize| &listed["backups"][n]["record"]["cluster"];
+    assert!(cluster_of(0).is_string() && cluster_of(0) == cluster_of(1), "{listed}");
+    each_backup_is_decrypted_with_its_own_key(&demo, &key, &first);
 
     let last = format!("/mnt/backup/solo/base/{}.age", names[1]);
     demo.sh("node1", &format!("printf 'not what it was' | dd of={last} bs=1 seek=200000 conv=notrunc"));
@@ -168,12 +168,12 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
     assert!(tampered.stderr.says(msg!("note-backup-tampered")), "{}", tampered.stderr);
     // Let any transfer finish before the directory is moved.
     demo.sh("node1", "systemctl stop quorate-binlogs.timer; systemctl start quorate-binlogs; mv /mnt/backup /mnt/away");
-    let away = demo.run(&["db", "backup"]).expect(1);
-    assert!(away.stderr.says(msg!("note-backup-target-failed")), "{}", away.stderr);
+    let unreachable = demo.run(&["db", "backup"]).expect(1);
+    assert!(unreachable.stderr.says(msg!("note-backup-target-failed")), "{}", unreachable.stderr);
     demo.sh("node1", "! systemctl start quorate-backup");
     demo.sh("node1", "test ! -e /mnt/backup && mv /mnt/away /mnt/backup && systemctl start quorate-binlogs");
-    let failure_is_named = || demo.run(&["status"]).stdout.says(msg!("note-backup-failed-last"));
-    assert!(failure_is_named());
+    let failure_is_reported = || demo.run(&["status"]).stdout.says(msg!("note-backup-failed-last"));
+    assert!(failure_is_reported());
     assert_eq!(demo.sh("node1", "find /mnt/backup -name '.partial*' -o -name '*.begun'"), "");
     demo.sh("node1", "systemctl start quorate-binlogs.timer");
 
@@ -185,8 +185,8 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
          FROM_UNIXTIME(seq * 1000000.5), POINT(seq, 1 / seq) FROM \\`web-shop\\`.seq_1_to_500");
     sql("UPDATE \\`web-shop\\`.kinds SET f = f / 7, hidden = f / 11");
     demo.run(&["db", "backup"]).expect(0);
-    assert!(!failure_is_named());
-    // A restore that was interrupted between creating its mark and inserting the row.
+    assert!(!failure_is_reported());
+    // A restore that was interrupted between creating its marker table and inserting the row.
     let orphan = "quorate_loading_20200101000000";
     sql(&format!(
         "CREATE DATABASE {orphan}; \
@@ -197,7 +197,7 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
     assert!(!sql("SHOW DATABASES").contains(orphan));
     let sum =
         |table: &str| sql(&format!("CHECKSUM TABLE \\`web-shop\\`.{table}")).split_once('\t').unwrap().1.to_owned();
-    assert_eq!(sum("kinds_restored"), sum("kinds"), "every value is what it was, to the last bit");
+    assert_eq!(sum("kinds_restored"), sum("kinds"), "every value is restored exactly");
     sql("INSERT INTO platform.orders VALUES (4); INSERT INTO platform.lines VALUES (1), (4)");
     let recipient = || demo.sh("node1", "grep -o 'age1[0-9a-z]*' /etc/quorate/backup/credentials.json");
     let before = recipient();
@@ -229,7 +229,7 @@ fn destroy_stops_a_waiting_backup(demo: &Demo) {
 }
 
 #[test]
-fn an_s3_store_keeps_backups() {
+fn backups_are_stored_in_and_restored_from_s3() {
     let demo = Demo::of("e2e-s3", model::Preset::Single, 1);
     let mut store = Store::start(demo.lab.operator());
     let file = |name: &str| {
@@ -253,20 +253,20 @@ fn an_s3_store_keeps_backups() {
     sql("CREATE TABLE platform.parts (id INT PRIMARY KEY, part BLOB); \
          INSERT INTO platform.parts SELECT seq, RANDOM_BYTES(1024) FROM platform.seq_1_to_40000");
 
-    let stranger = demo.run(&["db", "backup"]).expect(1);
+    let untrusted = demo.run(&["db", "backup"]).expect(1);
     assert!(
-        stranger.stderr.contains("node1: ") && stranger.stderr.contains("update-ca-certificates"),
+        untrusted.stderr.contains("node1: ") && untrusted.stderr.contains("update-ca-certificates"),
         "{}",
-        stranger.stderr
+        untrusted.stderr
     );
-    let trusted = ["sh", "-c", "cat > /usr/local/share/ca-certificates/store.crt && update-ca-certificates"];
-    demo.lab.exec_with_stdin("node1", &trusted, &store.authority()).unwrap();
+    let install_ca = ["sh", "-c", "cat > /usr/local/share/ca-certificates/store.crt && update-ca-certificates"];
+    demo.lab.exec_with_stdin("node1", &install_ca, &store.authority()).unwrap();
     let missing = demo.run(&["db", "backup"]).expect(1);
     assert!(missing.stderr.contains("NoSuchBucket"), "{}", missing.stderr);
     store.make_bucket();
 
-    let made = demo.run(&["db", "backup", "--json"]).expect(0).json();
-    assert!(made["backup"]["verified"]["tables"].as_u64().unwrap() > 1, "{made}");
+    let created = demo.run(&["db", "backup", "--json"]).expect(0).json();
+    assert!(created["backup"]["verified"]["tables"].as_u64().unwrap() > 1, "{created}");
     let before = timestamp_between_writes(&demo);
     sql("DELETE FROM platform.parts WHERE id > 7");
     let load = ["db", "restore", "latest", "--schema", "platform", "--as", "rescued", "--yes"];
@@ -286,8 +286,8 @@ fn an_s3_store_keeps_backups() {
     let tampered = demo.run(&["db", "restore", "latest"]).expect(1);
     assert!(tampered.stderr.says(msg!("note-backup-tampered")), "{}", tampered.stderr);
     store.stop();
-    let away = demo.run(&["db", "backup"]).expect(1);
-    assert!(away.stderr.says(msg!("note-backup-target-failed")), "{}", away.stderr);
+    let unreachable = demo.run(&["db", "backup"]).expect(1);
+    assert!(unreachable.stderr.says(msg!("note-backup-target-failed")), "{}", unreachable.stderr);
     store.restart();
     store.make_bucket();
     // A server that was set read-only manually is not a replica.

@@ -60,7 +60,7 @@ fn restoring_an_old_etcd_snapshot_loses_no_database_write() {
 
 /// A host is offline during the restore, and returns with its old etcd data.
 #[test]
-fn a_host_that_missed_the_restore_joins_again() {
+fn a_host_that_missed_the_etcd_restore_rejoins() {
     let mut demo = Demo::deployed_as("e2e-snapshot-absent", EXAMPLE, HOSTS.len());
     let writer = Writer::start(&demo);
     let path = demo.state().join("etcd.snapshot");
@@ -85,8 +85,8 @@ fn a_host_that_missed_the_restore_joins_again() {
 fn restore_twice(demo: &mut Demo, path: &str) {
     let restore = ["snapshot", "restore", path, "--replace", "--yes"];
     let mut restoring = demo.spawn(&restore);
-    let mut said = BufReader::new(restoring.stdout.take().unwrap()).lines();
-    assert!(said.any(|line| line.unwrap().says(msg!("note-snapshot-restored"))));
+    let mut lines = BufReader::new(restoring.stdout.take().unwrap()).lines();
+    assert!(lines.any(|line| line.unwrap().says(msg!("note-snapshot-restored"))));
     restoring.kill().unwrap();
     restoring.wait().unwrap();
     demo.lab.kill("node1").unwrap();
@@ -126,25 +126,25 @@ fn an_etcd_restore_keeps_the_latest_galera_writes() {
 
 /// The first start on the restored data fails, and the member restarts before the old record is deleted.
 fn an_interrupted_restore_hides_the_old_record(demo: &Demo, path: &str) {
-    let hindrance = "/run/systemd/system/etcd.service.d";
+    let drop_in = "/run/systemd/system/etcd.service.d";
     let unit = "[Service]\\nExecStartPre=/usr/bin/test ! -e /run/hindered\\n";
-    demo.sh("node1", &format!("mkdir -p {hindrance}; printf '{unit}' > {hindrance}/test.conf; touch /run/hindered"));
+    demo.sh("node1", &format!("mkdir -p {drop_in}; printf '{unit}' > {drop_in}/test.conf; touch /run/hindered"));
     demo.sh("node1", "systemctl daemon-reload");
     demo.run(&["snapshot", "restore", path, "--yes", "--replace"]).expect(1);
     demo.sh("node1", "rm /run/hindered; systemctl restart etcd");
     assert_ne!(demo.etcdctl("node1", &format!("get --prefix --keys-only {}", wire::database::replication::KEYS)), "");
     let listening = demo.sh("node1", "ss -Hltn sport 2379 | awk '{ print $4 }'");
     assert_eq!(listening, "127.0.0.1:2379\n", "no agent can read the old record");
-    for said in [demo.status().stdout, demo.run(&["apply", "--yes"]).stderr] {
-        let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(said.says(msg!("note-etcd-restore-unfinished", host = "node1")), "{said}");
+    for output in [demo.status().stdout, demo.run(&["apply", "--yes"]).stderr] {
+        let output = output.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(output.says(msg!("note-etcd-restore-unfinished", host = "node1")), "{output}");
     }
     demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
     assert_restored(demo);
 }
 
-fn restore_snapshot(demo: &Demo, path: &str, more: &[&str]) {
-    demo.run(&[&["snapshot", "restore", path, "--yes"], more].concat()).expect(0);
+fn restore_snapshot(demo: &Demo, path: &str, extra_args: &[&str]) {
+    demo.run(&[&["snapshot", "restore", path, "--yes"], extra_args].concat()).expect(0);
     assert_restored(demo);
 }
 

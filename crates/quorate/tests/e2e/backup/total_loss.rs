@@ -24,9 +24,9 @@ fn blocks(page: &str) -> Vec<Vec<&str>> {
 
 /// Runs a command of the page in the cluster file's directory, which is also the home directory.
 fn run_documented(demo: &Demo, line: &str) -> Ended {
-    let program = Path::new(env!("CARGO_BIN_EXE_quorate")).parent().unwrap();
-    let path = format!("{}:{}", program.display(), std::env::var("PATH").unwrap());
-    let begun = Instant::now();
+    let binary_directory = Path::new(env!("CARGO_BIN_EXE_quorate")).parent().unwrap();
+    let path = format!("{}:{}", binary_directory.display(), std::env::var("PATH").unwrap());
+    let started = Instant::now();
     let output = Command::new("bash")
         .args(["-euc", line])
         .current_dir(demo.directory())
@@ -35,7 +35,7 @@ fn run_documented(demo: &Demo, line: &str) -> Ended {
         .env("PATH", path)
         .env("LANG", "C")
         .output();
-    println!("{:.1} s  {line}", begun.elapsed().as_secs_f64());
+    println!("{:.1} s  {line}", started.elapsed().as_secs_f64());
     Ended::from(output.unwrap())
 }
 
@@ -43,7 +43,9 @@ fn run_documented(demo: &Demo, line: &str) -> Ended {
 fn the_documented_commands_recover_a_lost_cluster() {
     let pages = blocks(PAGE);
     assert_eq!(pages, blocks(CHINESE), "both languages have the same commands");
-    let [keep, unpack, known, apply, list, restore, passwords, end] = pages.as_slice() else { panic!("{pages:?}") };
+    let [keep, unpack, reset_host_keys, apply, list, restore, passwords, end] = pages.as_slice() else {
+        panic!("{pages:?}")
+    };
 
     let mut demo = Demo::with("e2e-loss", EXAMPLE, 3);
     demo.add_backups(
@@ -72,23 +74,23 @@ fn the_documented_commands_recover_a_lost_cluster() {
         "CREATE TABLE platform.lines (id INT PRIMARY KEY, sold INT, CONSTRAINT sold FOREIGN KEY (sold) REFERENCES shop.orders (id))",
     );
     sql(&demo, "INSERT INTO platform.lines VALUES (1, 1)");
-    let made = demo.run(&["db", "backup", "--json"]).expect(0).json();
-    let backup = made["backup"]["record"]["name"].as_str().unwrap().to_owned();
+    let created = demo.run(&["db", "backup", "--json"]).expect(0).json();
+    let backup = created["backup"]["record"]["name"].as_str().unwrap().to_owned();
     sql(&demo, "INSERT INTO shop.orders VALUES (9001, 'after the backup')");
     eventually("node3 has the last row", std::time::Duration::from_secs(30), || {
         demo.sh("node3", "mariadb -NBe 'SELECT COUNT(*) FROM shop.orders'") == "5001\n"
     });
     let before = timestamp_between_writes(&demo);
     sql(&demo, "SET SESSION foreign_key_checks = 0; DROP TABLE shop.orders");
-    // A new backup after the mistake must not prune the one that is needed.
-    let careful = demo.run(&["db", "backup", "--json"]).expect(0).json();
-    assert_eq!(careful["removed"].as_array().unwrap().len(), 0, "{careful}");
+    // A new backup after the DROP must not prune the one that is needed.
+    let second_backup = demo.run(&["db", "backup", "--json"]).expect(0).json();
+    assert_eq!(second_backup["removed"].as_array().unwrap().len(), 0, "{second_backup}");
     demo.sh("node3", "systemctl start quorate-binlogs");
     let password = demo.password("reports");
 
     let run = |demo: &Demo, commands: &[&str]| -> Vec<Ended> {
-        let words = |line: &&str| line.replace(BACKUP, &backup).replace(MOMENT, &before);
-        commands.iter().map(|line| run_documented(demo, &words(line)).expect(0)).collect()
+        let substitute = |line: &&str| line.replace(BACKUP, &backup).replace(MOMENT, &before);
+        commands.iter().map(|line| run_documented(demo, &substitute(line)).expect(0)).collect()
     };
     run(&demo, keep);
     // The backup directory stands for external storage that outlives the hosts.
@@ -103,23 +105,23 @@ fn the_documented_commands_recover_a_lost_cluster() {
     std::fs::write(demo.state().join(known_hosts), pinned).unwrap();
     demo.lab.exec_with_stdin("node3", &["sh", "-c", "base64 -d | tar -C /mnt -xz"], disk.as_bytes()).unwrap();
 
-    for commands in [unpack, known, apply] {
+    for commands in [unpack, reset_host_keys, apply] {
         run(&demo, commands);
     }
     let listed = &run(&demo, list)[0].stdout;
     assert!(listed.contains(&backup) && listed.says(msg!("backup-of-another")), "{listed}");
-    let lead = demo.primary();
+    let original_primary = demo.primary();
     run(&demo, restore);
     // Restore again, replacing the existing schemas.
     let replace: Vec<String> = restore.iter().map(|line| line.replace("--yes", "--replace --yes")).collect();
     run(&demo, &replace.iter().map(String::as_str).collect::<Vec<_>>());
-    assert_eq!(demo.primary(), lead, "the lead was lent for the load, and is back");
+    assert_eq!(demo.primary(), original_primary, "the primary moved for the load, and moved back");
     assert_eq!(sql(&demo, "SELECT COUNT(*), MAX(id) FROM shop.orders"), "5001\t9001\n");
     let same = "SELECT COUNT(*) FROM platform.orders WHERE note = MD5(id)";
     assert_eq!(sql(&demo, same), "5000\n");
     assert_eq!(sql(&demo, "SELECT COUNT(*) FROM platform.sold"), "5001\n");
-    let (code, words) = demo.try_sh(demo.primary(), "mariadb -e 'INSERT INTO platform.lines VALUES (2, 77777)' 2>&1");
-    assert!(code != 0 && words.contains("foreign key"), "{words}");
+    let (code, output) = demo.try_sh(demo.primary(), "mariadb -e 'INSERT INTO platform.lines VALUES (2, 77777)' 2>&1");
+    assert!(code != 0 && output.contains("foreign key"), "{output}");
 
     let shown = &run(&demo, passwords)[0].stdout;
     assert!(shown.trim().len() == 32 && shown.trim() != password, "the password is a new one");
@@ -134,9 +136,9 @@ fn the_documented_commands_recover_a_lost_cluster() {
     let backups = listed["backups"].as_array().unwrap();
     let others = backups.iter().filter(|b| b["ofAnother"] == true).count();
     // The new cluster has its first backup and the safety backup of the replacement.
-    assert_eq!((others, backups.len()), (2, 4), "what the lost cluster made stays: {listed}");
+    assert_eq!((others, backups.len()), (2, 4), "the lost cluster's backups are kept: {listed}");
     let kept = std::fs::read_dir(demo.state().join("quorate/demo")).unwrap().flatten().map(|e| e.path());
     let old =
         kept.into_iter().find(|p| p.to_string_lossy().contains("root-ca-until-") && p.extension().unwrap() == "crt");
-    assert_eq!(std::fs::read(old.unwrap()).unwrap(), root, "the lost cluster's authority is kept");
+    assert_eq!(std::fs::read(old.unwrap()).unwrap(), root, "the lost cluster's CA is kept");
 }

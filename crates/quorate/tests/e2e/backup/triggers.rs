@@ -20,7 +20,7 @@ const SCHEMA: &str = r"CREATE DATABASE other; CREATE TABLE other.rates (id INT P
 const CLIENT: &str = "nohup timeout 600 sh -c 'yes \"INSERT INTO shop.orders () VALUES () RETURNING stamp; DO SLEEP(0.005);\" \
                       | mariadb --init-command=\"SET wsrep_retry_autocommit = 0\" --force --unbuffered \
                       --skip-print-query-on-error -NB' >/tmp/seen 2>&1 & echo $! >/tmp/client";
-/// The server quotes a trigger's table when that is renamed, which the repair of a failed `DROP TRIGGER` does.
+/// Dumps the definitions, normalised: the repair of a failed `DROP TRIGGER` renames the table, which quotes its name.
 const DEFINITIONS: &str = "mariadb-dump --no-data --routines --skip-comments shop \
                            | sed 's/ AUTO_INCREMENT=[0-9]*//; s/ ON `orders` / ON orders /'";
 
@@ -32,7 +32,7 @@ fn run(demo: &Demo, host: &str, script: &str) {
     assert_eq!(done.code, 0, "{}", done.stderr);
 }
 
-/// Returns the writer too.
+/// Returns the deployed cluster and its Galera writer.
 fn deploy(name: &str) -> (Demo, String) {
     let demo = Demo::fresh(name);
     demo.add_backups("    schemas:", BACKUP);
@@ -58,7 +58,7 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
             });
         }
     };
-    let restore = |what: &[&str]| demo.run(&[&["db", "restore", "latest", "--replace", "--yes"], what].concat());
+    let restore = |args: &[&str]| demo.run(&[&["db", "restore", "latest", "--replace", "--yes"], args].concat());
     demo.sh(&writer, CLIENT);
 
     run(&demo, &writer, "INSERT INTO shop.users VALUES (2)");
@@ -78,7 +78,7 @@ fn no_write_misses_a_trigger_during_a_restore_or_its_rollback() {
     demo.sh(&writer, "kill $(cat /tmp/client)");
     let seen = demo.sh(&writer, "sed 's/ at line [0-9]*//' /tmp/seen | sort | uniq -c");
     println!("{seen}");
-    // Galera aborts a statement that is in the way of DDL (1213).
+    // Galera aborts a statement that conflicts with DDL (1213).
     let is_expected = |line: &str| line.ends_with(" 1") || line.contains("ERROR 1205") || line.contains("ERROR 1213");
     assert!(seen.contains("Quorate is replacing this table") && seen.lines().all(is_expected), "{seen}");
 
@@ -95,7 +95,7 @@ const TRIGGERS: usize = 150;
 
 /// Galera aborts a write for each `CREATE TRIGGER`, and some of those writes corrupt the table's cached triggers.
 #[test]
-fn busy_tables_get_all_triggers_even_if_the_writer_is_lost() {
+fn all_triggers_are_restored_under_load_even_if_the_writer_is_killed() {
     let (mut demo, writer) = deploy("e2e-restore-busy");
     // The backups must be on another member.
     if writer == "node3" {
@@ -103,9 +103,10 @@ fn busy_tables_get_all_triggers_even_if_the_writer_is_lost() {
         demo.wait_until_healthy();
     }
     let writer = demo.galera_writer();
-    let count = |n| format!("CREATE TRIGGER t{n} BEFORE INSERT ON orders FOR EACH ROW SET NEW.stamp = NEW.stamp + 1;");
+    let create_trigger =
+        |n| format!("CREATE TRIGGER t{n} BEFORE INSERT ON orders FOR EACH ROW SET NEW.stamp = NEW.stamp + 1;");
     let table = "CREATE DATABASE shop; USE shop; CREATE TABLE orders (id SERIAL, stamp INT NOT NULL DEFAULT 0);";
-    run(&demo, &writer, &(table.to_owned() + &(0..TRIGGERS).map(count).collect::<String>()));
+    run(&demo, &writer, &(table.to_owned() + &(0..TRIGGERS).map(create_trigger).collect::<String>()));
     demo.run(&["db", "backup"]).expect(0);
     let definitions = demo.sh(&writer, DEFINITIONS);
     let assert_restored = |demo: &Demo, host: &str| {
@@ -142,7 +143,7 @@ fn busy_tables_get_all_triggers_even_if_the_writer_is_lost() {
     HOSTS.iter().filter(|host| **host != writer).for_each(|host| assert_restored(&demo, host));
 }
 
-/// As people write them: with comments, and with the schema's name.
+/// Stored programs as users write them: with comments and schema-qualified names.
 const PROGRAMS: &str =
     "CREATE DATABASE crm; CREATE TABLE crm.regions (id INT PRIMARY KEY); INSERT INTO crm.regions VALUES (1);
     CREATE DATABASE shop CHARACTER SET utf8mb4; USE shop; CREATE SEQUENCE ids INCREMENT BY 0;
@@ -173,14 +174,14 @@ const PROGRAM_TEXTS: &str = "mariadb --default-character-set=utf8mb4 -NBe \"SHOW
     WHERE trigger_schema = 'shop' AND event_object_table = 'users'\"";
 
 #[test]
-fn stored_programs_keep_their_text_settings_and_grants() {
+fn restored_stored_programs_keep_their_text_settings_and_grants() {
     let (demo, writer) = deploy("e2e-restore-programs");
     run(&demo, &writer, PROGRAMS);
     demo.run(&["db", "backup"]).expect(0);
     assert!(demo.run(&["db", "verify"]).expect(0).stdout.says(msg!("note-db-verify-sequence")));
     let texts = demo.sh(&writer, PROGRAM_TEXTS);
     assert!(texts.contains("/* 备注; */") && texts.contains("KEY `author`"), "{texts}");
-    let restore = |what: &[&str]| demo.run(&[&["db", "restore", "latest", "--yes"], what].concat()).expect(0).stdout;
+    let restore = |args: &[&str]| demo.run(&[&["db", "restore", "latest", "--yes"], args].concat()).expect(0).stdout;
     let query =
         |host: &str, sql: &str| demo.sh(host, &format!("mariadb --default-character-set=utf8mb4 -NBe \"{sql}\""));
 
@@ -203,7 +204,7 @@ fn stored_programs_keep_their_text_settings_and_grants() {
         assert!(replaced.says(note), "{replaced}");
     }
     assert!(!demo.run(&["db", "verify"]).expect(0).stdout.says(msg!("note-db-verify-sequence")));
-    // The event's zone must not stay in the other members' appliers.
+    // The event's time zone must not leak into the other members' applier threads.
     let later =
         "CREATE TABLE crm.later (id INT PRIMARY KEY, at TIMESTAMP NULL DEFAULT '2030-01-01'); CALL shop.enroll('张')";
     run(&demo, &writer, later);

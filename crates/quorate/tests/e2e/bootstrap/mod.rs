@@ -32,9 +32,9 @@ except r.HTTPError as error: answer = error
 print(answer.status, answer.read().decode(errors='replace') if answer.status < 300 else '', end='')";
 
 #[track_caller]
-pub fn assert_output(ended: Ended, code: i32, words: impl Into<Expected>) {
-    let (ended, words) = (ended.expect(code), words.into());
-    assert!(ended.stdout.says(&words) || ended.stderr.says(&words), "{words:?}: {ended:?}");
+pub fn assert_output(ended: Ended, code: i32, expected: impl Into<Expected>) {
+    let (ended, expected) = (ended.expect(code), expected.into());
+    assert!(ended.stdout.says(&expected) || ended.stderr.says(&expected), "{expected:?}: {ended:?}");
 }
 
 impl Demo {
@@ -45,26 +45,26 @@ impl Demo {
     }
 
     /// Creates a bundle whose text file contains `name`. The cluster file trusts the key of the first bundle.
-    pub fn bundle(&self, name: &str, more: &str, words: &[&str]) -> String {
+    pub fn bundle(&self, name: &str, extra_recipe: &str, args: &[&str]) -> String {
         fs::write(self.directory().join("说明 1.txt"), format!("this is {name}")).unwrap();
-        fs::write(self.directory().join("bundle.yaml"), format!("name: {name}\n{RECIPE}{more}")).unwrap();
+        fs::write(self.directory().join("bundle.yaml"), format!("name: {name}\n{RECIPE}{extra_recipe}")).unwrap();
         let mut create = Command::new(&self.program);
         create
             .args(["bundle", "create", "-o", name])
-            .args(words)
+            .args(args)
             .current_dir(self.directory())
             .env("XDG_STATE_HOME", self.state());
-        let made = Ended::from(create.output().unwrap()).expect(0).stdout;
+        let output = Ended::from(create.output().unwrap()).expect(0).stdout;
         let text = fs::read_to_string(self.file()).unwrap();
-        fs::write(self.file(), text.replace(&"A".repeat(128), made.rsplit(' ').next().unwrap().trim())).unwrap();
+        fs::write(self.file(), text.replace(&"A".repeat(128), output.rsplit(' ').next().unwrap().trim())).unwrap();
         self.directory().join(name).display().to_string()
     }
 
-    pub fn ask_pair(&self, words: &[&str]) -> String {
-        self.lab.exec("node3", &[&["python3", "-c", GET], words].concat()).unwrap().stdout
+    pub fn ask_pair(&self, args: &[&str]) -> String {
+        self.lab.exec("node3", &[&["python3", "-c", GET], args].concat()).unwrap().stdout
     }
 
-    /// Fetches the text file from the pair's name or a host's address.
+    /// Fetches the bundle's text file from the pair's name or a host's address. Returns "STATUS BODY".
     pub fn text_at(&self, server: &str) -> String {
         self.ask_pair(&["GET", &format!("https://{server}/files/read%20me")])
     }
@@ -81,9 +81,9 @@ impl Demo {
         );
     }
 
-    /// Uses a storage driver that works on a lab host.
-    pub fn install_podman(&self, host: &str, beside: &[&str]) {
-        self.install(host, &[&["podman"], beside].concat());
+    /// Installs Podman with a storage driver that works on a lab host.
+    pub fn install_podman(&self, host: &str, other_packages: &[&str]) {
+        self.install(host, &[&["podman"], other_packages].concat());
         let storage = "[storage]\ndriver='vfs'\nrunroot='/run/podman'\ngraphroot='/var/lib/podman'";
         self.sh(host, &format!("echo \"{storage}\" > /etc/containers/storage.conf"));
     }
@@ -98,7 +98,7 @@ impl Demo {
         eventually("the pair is well", LIMIT, || self.run(&["bootstrap", "status"]).code == 0);
     }
 
-    /// Fails back: a primary that is busy for a second loses the endpoint, and a push needs it there.
+    /// A push needs the endpoint on the primary, which loses it if it is busy for a second.
     #[track_caller]
     pub fn fail_back_to_primary(&self) {
         self.wait_until_pair_is_healthy();
@@ -106,8 +106,8 @@ impl Demo {
     }
 
     fn metric_lines(&self, host: &str, name: &str) -> String {
-        let all = "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9346/metrics').read().decode())";
-        self.try_sh(host, &format!("python3 -c \"{all}\" | grep ^{name}")).1
+        let script = "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9346/metrics').read().decode())";
+        self.try_sh(host, &format!("python3 -c \"{script}\" | grep ^{name}")).1
     }
 
     fn metric(&self, host: &str, name: &str) -> Option<u64> {
@@ -118,9 +118,9 @@ impl Demo {
     fn fails_over(&mut self, bundle: &str, within: Duration) {
         self.fail_back_to_primary();
         self.lab.kill("node1").unwrap();
-        let begun = Instant::now();
+        let started = Instant::now();
         eventually("the standby serves", within, || self.text_at(NAME) == format!("200 this is {bundle}"));
-        println!("served again after {:?}", begun.elapsed());
+        println!("served again after {:?}", started.elapsed());
         assert!(self.pulls());
         assert_output(self.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-on-standby", standby = "node2"));
         eventually("it says since when", LIMIT, || {
@@ -143,7 +143,7 @@ impl Demo {
 }
 
 #[test]
-fn both_hosts_serve_the_same_or_nothing() {
+fn bootstrap_hosts_never_serve_stale_or_corrupt_content() {
     let filesystems = vec![format!("{DIRECTORY}=256M").parse().unwrap()];
     let mut demo = Demo::of_options(EXAMPLE, Options { filesystems, bare: false, ..options("e2e-bootstrap", 3) });
     demo.create_bundle_sources();
@@ -152,32 +152,32 @@ fn both_hosts_serve_the_same_or_nothing() {
     assert!(!applied.stdout.says(msg!("note-bootstrap-empty")), "{applied:?}");
     assert!(!applied.stderr.says(msg!("note-bootstrap-brought-back")), "{applied:?}");
     demo.assert_plan_is_empty();
-    clients_are_served(&demo);
+    images_charts_packages_and_files_are_served(&demo);
     if is_full_suite() {
-        lost_in_mid_transfer(&mut demo);
+        downloads_survive_a_failover(&mut demo);
     }
-    let second = upgrades(&demo, &first);
-    damage_is_repaired(&demo, &second);
+    let second = push_and_roll_back_bundles(&demo, &first);
+    corrupt_blobs_are_repaired(&demo, &second);
     failed_pushes_change_nothing(&demo);
     if is_full_suite() {
         demo.drill_pair("10");
     }
-    a_host_misses_a_generation(&mut demo);
+    a_host_that_missed_a_push_serves_only_after_syncing(&mut demo);
 }
 
-fn clients_are_served(demo: &Demo) {
+fn images_charts_packages_and_files_are_served(demo: &Demo) {
     demo.both_serve("first");
     assert!(demo.pulls());
     demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any && apt-get -qy install hello && hello");
-    let at = |path: &str| format!("https://{NAME}/{path}");
-    assert_eq!(demo.ask_pair(&["GET", &at("files/read%20me"), "Range: bytes=5-6"]), "206 is");
-    assert!(demo.ask_pair(&["GET", &at("charts/index.yaml")]).contains("web-1.0.0.tgz"));
+    let url = |path: &str| format!("https://{NAME}/{path}");
+    assert_eq!(demo.ask_pair(&["GET", &url("files/read%20me"), "Range: bytes=5-6"]), "206 is");
+    assert!(demo.ask_pair(&["GET", &url("charts/index.yaml")]).contains("web-1.0.0.tgz"));
     assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/charts/web")).contains("1.0.0"));
     let chart = format!(
         "skopeo copy -q docker://{NAME}/charts/web:1.0.0 dir:/tmp/chart && cat /tmp/chart/* | grep -ac helm.chart"
     );
     assert_eq!(demo.sh("node3", &chart), "1\n");
-    assert_eq!(demo.ask_pair(&["POST", &at("v2/a/blobs/uploads/")]), "405 ");
+    assert_eq!(demo.ask_pair(&["POST", &url("v2/a/blobs/uploads/")]), "405 ");
     assert!(
         demo.try_sh("node3", &format!("skopeo copy -q dir:/tmp/pulled docker://{NAME}/a:1 2>&1"))
             .1
@@ -187,7 +187,7 @@ fn clients_are_served(demo: &Demo) {
 }
 
 /// Kills the active host during throttled transfers to four clients. Each client may retry once.
-fn lost_in_mid_transfer(demo: &mut Demo) {
+fn downloads_survive_a_failover(demo: &mut Demo) {
     demo.install_podman("node3", &["containerd"]);
     demo.sh("node3", "systemctl start containerd");
     demo.fail_back_to_primary();
@@ -221,7 +221,7 @@ fn lost_in_mid_transfer(demo: &mut Demo) {
     demo.fail_back_to_primary();
 }
 
-fn upgrades(demo: &Demo, first: &str) -> String {
+fn push_and_roll_back_bundles(demo: &Demo, first: &str) -> String {
     let second = demo.bundle("second", "", &["--from", first]);
     assert_output(
         demo.run(&["bootstrap", "push", &second]),
@@ -248,13 +248,13 @@ fn upgrades(demo: &Demo, first: &str) -> String {
     assert_output(demo.run(&["bootstrap", "rollback"]), 0, msg!("bootstrap-has", number = 3, bundle = "first*"));
     demo.both_serve("first");
     demo.sh("node3", "cd /tmp; apt-get -q update && apt-get download hello");
-    let whole = demo.bundle("whole", "", &[]);
+    let full_bundle = demo.bundle("whole", "", &[]);
     demo.fail_back_to_primary();
-    demo.run(&["bootstrap", "push", &whole, "--yes"]).expect(0);
-    whole
+    demo.run(&["bootstrap", "push", &full_bundle, "--yes"]).expect(0);
+    full_bundle
 }
 
-fn damage_is_repaired(demo: &Demo, bundle: &str) {
+fn corrupt_blobs_are_repaired(demo: &Demo, bundle: &str) {
     let blob = format!("{DIRECTORY}/blobs/{}", hash::digest_bytes(b"this is whole").blob_path());
     let flip = format!("printf T | dd of={blob} conv=notrunc status=none");
     demo.sh("node2", &flip);
@@ -279,7 +279,7 @@ fn failed_pushes_change_nothing(demo: &Demo) {
     let third = demo.bundle("third", "", &[]);
     demo.fail_back_to_primary();
     let (tampered, mut bytes) = (format!("{third}-tampered"), fs::read(&third).unwrap());
-    let in_big = bytes.windows(16).position(|some| some == noise(3, 16)).unwrap();
+    let in_big = bytes.windows(16).position(|window| window == noise(3, 16)).unwrap();
     bytes[in_big] ^= 1;
     fs::write(&tampered, bytes).unwrap();
     assert_output(demo.run(&["bootstrap", "push", &tampered]), 1, "files/big");
@@ -301,7 +301,7 @@ fn failed_pushes_change_nothing(demo: &Demo) {
     demo.both_serve("third");
 }
 
-fn a_host_misses_a_generation(demo: &mut Demo) {
+fn a_host_that_missed_a_push_serves_only_after_syncing(demo: &mut Demo) {
     let fourth = demo.bundle("fourth", "", &[]);
     demo.fails_over("third", Duration::from_secs(10));
     assert_output(demo.run(&["bootstrap", "push", &fourth]), 1, "--only node2");
@@ -349,26 +349,26 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
     let mut demo = Demo::of_options(&file, Options { bare: false, ..options("e2e-bootstrap-dns", 3) });
     demo.create_bundle_sources();
     let (first, [primary, standby, third]) = (demo.bundle("first", "", &[]), HOSTS.map(|host| demo.address(host)));
-    let resolvers = |demo: &Demo, host, all: &[&String]| {
-        let lines: String = all.iter().map(|address| format!("nameserver {address}\n")).collect();
+    let set_resolvers = |demo: &Demo, host, addresses: &[&String]| {
+        let lines: String = addresses.iter().map(|address| format!("nameserver {address}\n")).collect();
         demo.sh(host, &format!("echo '{lines}options timeout:1' > /etc/resolv.conf"));
     };
     assert_output(demo.run(&["check", "--hosts"]), 0, msg!("note-bootstrap-to-be-asked"));
-    HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&primary, &standby]));
+    HOSTS.into_iter().for_each(|host| set_resolvers(&demo, host, &[&primary, &standby]));
     demo.run(&["apply", "--yes", "--from", &first]).expect(0);
     demo.assert_plan_is_empty();
-    let answers = |demo: &Demo, question: &str| {
-        [&primary, &standby].map(|server| demo.sh("node3", &format!("dig +short @{server} {question}")))
+    let answers = |demo: &Demo, query: &str| {
+        [&primary, &standby].map(|server| demo.sh("node3", &format!("dig +short @{server} {query}")))
     };
     assert_eq!(answers(&demo, NAME), [0; 2].map(|_| format!("{primary}\n")));
     assert_eq!(answers(&demo, &format!("-x {standby}")), [0; 2].map(|_| format!("{NAME}.\n")));
     for host in HOSTS {
         assert_eq!(demo.sh(host, &format!("dig +short -x {primary} -x {standby}")), format!("{NAME}.\n").repeat(2));
     }
-    let other = format!("server {primary}\nupdate add x.{NAME} 5 A 192.0.2.1\nsend");
+    let foreign_update = format!("server {primary}\nupdate add x.{NAME} 5 A 192.0.2.1\nsend");
     demo.sh(
         "node1",
-        &format!("! grep {NAME} /etc/hosts && echo '{other}' | nsupdate -k /etc/bind/quorate.key 2>&1 | grep REFUSED"),
+        &format!("! grep {NAME} /etc/hosts && echo '{foreign_update}' | nsupdate -k /etc/bind/quorate.key 2>&1 | grep REFUSED"),
     );
 
     assert!(!demo.run(&["bootstrap", "status"]).expect(0).stdout.says(msg!("note-bootstrap-nameless")));
@@ -379,9 +379,9 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
         was = format!("{primary}, {standby}")
     )));
     demo.edit("12, roles: [control]", "12, roles: [control, bootstrap]");
-    resolvers(&demo, "node3", &[&primary]);
+    set_resolvers(&demo, "node3", &[&primary]);
     assert_output(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-one-resolver", missing = standby));
-    resolvers(&demo, "node3", &[&primary, &standby]);
+    set_resolvers(&demo, "node3", &[&primary, &standby]);
     demo.sh("node3", &format!("echo {primary} {NAME} >> /etc/hosts"));
     assert_output(demo.run(&["bootstrap", "status"]), 3, msg!("note-platform-name-pinned"));
     demo.sh("node3", "sed -i '$d' /etc/hosts");
@@ -410,9 +410,9 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
         fs::write(demo.directory().join("secret"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3\n").unwrap();
         let secret = format!("secretFrom: {{ file: {}/secret }}", demo.directory().display());
         demo.edit("dns: {}", &format!("dns: {{ server: {{ address: {third}, key: theirs, {secret} }} }}"));
-        HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third]));
+        HOSTS.into_iter().for_each(|host| set_resolvers(&demo, host, &[&third]));
         assert_output(demo.apply(), 3, msg!("note-bootstrap-only-resolver"));
-        HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third, &standby]));
+        HOSTS.into_iter().for_each(|host| set_resolvers(&demo, host, &[&third, &standby]));
         demo.apply().expect(0);
         demo.run(&["bootstrap", "failback"]).expect(0);
         assert_output(
@@ -456,21 +456,21 @@ fn an_hour_on_standby_fires_an_alert(demo: &Demo) {
         let firing = r#"count(ALERTS{alertstate="firing", alertname=~"(?i).*standby.*"})"#;
         let expected = json!([{ "expr": firing, "eval_time": "3m", "exp_samples": [{ "labels": "{}", "value": 1 }] }]);
         let test = json!({ "interval": "1m", "input_series": input, "promql_expr_test": expected });
-        let all = json!({ "rule_files": ["rules.yaml"], "tests": [test] });
-        fs::write(demo.directory().join("test.json"), all.to_string()).unwrap();
-        let mut judge = Command::new("promtool");
-        judge.args(["test", "rules", "test.json"]).current_dir(demo.directory()).output().unwrap().status.success()
+        let test_file = json!({ "rule_files": ["rules.yaml"], "tests": [test] });
+        fs::write(demo.directory().join("test.json"), test_file.to_string()).unwrap();
+        let mut promtool = Command::new("promtool");
+        promtool.args(["test", "rules", "test.json"]).current_dir(demo.directory()).output().unwrap().status.success()
     };
     assert!(!fires());
-    let chosen_at = |ms: i64| {
+    let set_failover_time = |ms: i64| {
         let edit = format!(r#"sed -Ei 's/("sinceMs":)[0-9]+/\1{ms}/' {DIRECTORY}/choice.json {RUNTIME}/{STATUS}"#);
         demo.sh("node2", &format!("k=quorate-bootstrap-keeper; systemctl stop $k; {edit}; systemctl start $k"));
     };
-    chosen_at(host_system::clock::now_ms() - 3_700_000);
+    set_failover_time(host_system::clock::now_ms() - 3_700_000);
     eventually("it is exported", LIMIT, || demo.metric("node2", METRIC) > Some(3600));
     assert!(fires());
-    // Restore the timestamp, or the primary's recent choice would be newer and win.
-    chosen_at(host_system::clock::now_ms());
+    // Reset the failover time, or the primary's stored choice of the active host would be newer and win.
+    set_failover_time(host_system::clock::now_ms());
 }
 
 /// Without a DNS server to update, the operator must change the record.
@@ -494,7 +494,7 @@ fn dns_is_switched_manually(demo: &Demo, primary: &str) {
 }
 
 #[test]
-fn one_bundle_is_all_that_bare_hosts_need() {
+fn bare_hosts_are_deployed_from_a_single_bundle() {
     let demo = Demo::of_options(
         EXAMPLE,
         Options { bare: true, release: Release::Trixie, ..crate::support::untouched("e2e-bootstrap-bare", 3) },

@@ -61,7 +61,7 @@ assert ask('HEAD', f'/v2/a/blobs/{digest}', 200, **me).headers['content-length']
 ask('GET', f'/v2/a/blobs/{digest}', 404, **me)
 ";
 
-/// The host and the command that an upload error names while node2 is down.
+/// The host and the command that an upload error mentions while node2 is down.
 const NODE2_DOWN: [&str; 2] = ["node2", "quorate bootstrap status"];
 
 /// Whether skopeo reports the registry error code DENIED, with these values in its message.
@@ -72,9 +72,12 @@ fn is_denied(output: &str, values: &[&str]) -> bool {
 impl Demo {
     /// Uploads an image with a layer of `mib` MiB as `team/own:TAG`. Returns skopeo's exit code and output.
     fn upload(&self, tag: &str, mib: usize) -> (i32, String) {
-        let place = self.directory().join(format!("own-{tag}"));
-        crate::wares::image(&place, &noise(hash::digest_bytes(tag.as_bytes()).hex().as_bytes()[0].into(), mib << 20));
-        let tar = Command::new("tar").args(["-c", "."]).current_dir(place).output().unwrap().stdout;
+        let image_directory = self.directory().join(format!("own-{tag}"));
+        crate::wares::image(
+            &image_directory,
+            &noise(hash::digest_bytes(tag.as_bytes()).hex().as_bytes()[0].into(), mib << 20),
+        );
+        let tar = Command::new("tar").args(["-c", "."]).current_dir(image_directory).output().unwrap().stdout;
         let copy =
             format!("cd $(mktemp -d) && tar -x && skopeo copy -q --all oci:.:1 docker://{NAME}/team/own:{tag} 2>&1");
         let done = self.lab.exec_with_stdin("node3", &["sh", "-c", &copy], &tar).unwrap();
@@ -119,7 +122,7 @@ impl Demo {
 }
 
 #[test]
-fn a_restored_host_does_not_serve_an_outdated_tag() {
+fn a_host_restored_from_a_disk_snapshot_serves_no_deleted_tag() {
     let mut demo =
         deployed("e2e-pair-stale", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
     demo.fail_back_to_primary();
@@ -129,7 +132,7 @@ fn a_restored_host_does_not_serve_an_outdated_tag() {
     assert_eq!(demo.upload("2", 2).0, 0);
     demo.sh("node3", &format!("skopeo delete docker://{NAME}/team/own:1"));
     let restore = format!("find {DIRECTORY} -mindepth 1 -delete; cp -a /srv/snapshot/. {DIRECTORY}");
-    // The immutable list keeps the host from catching up.
+    // Make the upload index immutable, so that the host cannot sync.
     demo.sh(
         "node2",
         &format!("set -e; systemctl stop quorate-bootstrap-keeper; {restore}; chattr +i {DIRECTORY}/uploads"),
@@ -140,10 +143,10 @@ fn a_restored_host_does_not_serve_an_outdated_tag() {
     demo.sh("node2", &format!("chattr -i {DIRECTORY}/uploads"));
     demo.wait_until_pair_is_healthy();
     assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[false; 2], [true; 2]]);
-    restored_while_the_peer_is_offline(&mut demo, &restore);
+    the_witness_detects_a_restored_disk_while_the_peer_is_offline(&mut demo, &restore);
 }
 
-fn restored_while_the_peer_is_offline(demo: &mut Demo, restore: &str) {
+fn the_witness_detects_a_restored_disk_while_the_peer_is_offline(demo: &mut Demo, restore: &str) {
     let node2 = demo.address("node2");
     demo.fail_back_to_primary();
     demo.wait_for_witness();
@@ -186,12 +189,12 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     let mut demo = deployed("e2e-uploads", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
     demo.assert_plan_is_empty();
     assert!(demo.pulls(), "without an account");
-    let (code, said) = demo.upload("1", 1);
-    assert!(code != 0 && said.contains("secret show bootstrap/upload"), "{said}");
+    let (code, output) = demo.upload("1", 1);
+    assert!(code != 0 && output.contains("secret show bootstrap/upload"), "{output}");
     assert_ne!(demo.try_sh("node3", &format!("skopeo login -u upload -p wrong {NAME}")).0, 0);
     let password = demo.password("bootstrap/upload");
-    let by_hand = demo.lab.exec_with_stdin("node3", &["python3", "-c", IN_CHUNKS, NAME], password.as_bytes()).unwrap();
-    assert_eq!(by_hand.code, 0, "{}", by_hand.stderr);
+    let chunked = demo.lab.exec_with_stdin("node3", &["python3", "-c", IN_CHUNKS, NAME], password.as_bytes()).unwrap();
+    assert_eq!(chunked.code, 0, "{}", chunked.stderr);
 
     demo.log_in("skopeo");
     assert_eq!((demo.upload("1", 8), demo.serve_upload("1")), ((0, String::new()), [true; 2]));
@@ -203,16 +206,19 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
         listed[0]["tags"][0] == "1" && listed[0]["bytes"].as_u64() > Some(8 << 20) && listed[1].is_null(),
         "{listed}"
     );
-    let over =
+    let overwrite =
         format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/registry.example.com/team/web:1 2>&1");
-    assert!(is_denied(&demo.try_sh("node3", &over).1, &["team/web:1"]));
+    assert!(is_denied(&demo.try_sh("node3", &overwrite).1, &["team/web:1"]));
     for host in PAIR {
         demo.sh(
             host,
             &format!("fallocate -l $(($(df -k --output=avail {DIRECTORY} | tail -1) - 70000))K {DIRECTORY}/theirs"),
         );
-        let (code, said) = demo.upload("large", 8);
-        assert!(code != 0 && is_denied(&said, &["MiB"]) && demo.serve_upload("large") == [false; 2], "{host}: {said}");
+        let (code, output) = demo.upload("large", 8);
+        assert!(
+            code != 0 && is_denied(&output, &["MiB"]) && demo.serve_upload("large") == [false; 2],
+            "{host}: {output}"
+        );
         demo.sh(host, &format!("rm {DIRECTORY}/theirs"));
     }
     demo.fail_back_to_primary();
@@ -224,7 +230,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
         msg!("note-bootstrap-hides", names = "charts/web:2.0.0*"),
     );
     if is_full_suite() {
-        other_clients_upload(&demo);
+        podman_and_containerd_can_upload(&demo);
     }
 
     // The standby accepts uploads too. It later returns with an empty disk.
@@ -232,8 +238,8 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     assert_eq!(demo.upload("2", 1).0, 0);
     demo.lab.kill("node2").unwrap();
     eventually("the other one has both", LIMIT, || demo.pulls_upload(NAME, "2") && demo.pulls_upload(NAME, "1"));
-    let (code, said) = demo.upload("3", 1);
-    assert!(code != 0 && is_denied(&said, &NODE2_DOWN) && !demo.pulls_upload(NAME, "3"), "{said}");
+    let (code, output) = demo.upload("3", 1);
+    assert!(code != 0 && is_denied(&output, &NODE2_DOWN) && !demo.pulls_upload(NAME, "3"), "{output}");
     demo.lab.start("node2").unwrap();
     demo.wait_until_pair_is_healthy();
     demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; find {DIRECTORY} -mindepth 1 -delete; systemctl start quorate-bootstrap-keeper"));
@@ -268,10 +274,10 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
         eventually("both have what one has taken", LIMIT, || demo.serve_upload("4") == [true; 2]);
     }
     demo.run(&["secret", "rotate", "--account", "bootstrap/upload", "--yes"]).expect(0);
-    assert!(demo.upload("5", 1).0 != 0 && demo.pulls(), "an outdated login keeps nobody from pulling");
+    assert!(demo.upload("5", 1).0 != 0 && demo.pulls(), "an outdated login does not block pulls");
 }
 
-fn other_clients_upload(demo: &Demo) {
+fn podman_and_containerd_can_upload(demo: &Demo) {
     demo.install_podman("node3", &["containerd"]);
     let password = demo.password("bootstrap/upload");
     let (web, ctr) = ("registry.example.com/team/web:1", "--hosts-dir /etc/containerd/certs.d");
@@ -319,7 +325,7 @@ impl Demo {
         self.try_sh(host, "systemctl stop bar");
     }
 
-    /// Waits until a process blocks on that lock.
+    /// Waits until a process blocks on the lock of `path`.
     fn await_lock_waiter(&self, host: &str, path: &str) {
         eventually(&format!("the push waits on {host}"), LIMIT, || {
             self.try_sh(host, &format!("grep -q -- \"-> .*:$(stat -c %i {path}) \" /proc/locks")).0 == 0
@@ -327,16 +333,16 @@ impl Demo {
     }
 
     fn push_until(&self, stage: Stage, bundle: &str, big: &[u8]) -> Child {
-        let first = match stage {
+        let first_lock = match stage {
             Stage::Sending => format!("{DIRECTORY}/incoming/{}", hash::digest_bytes(big).hex()),
             _ => DIRECTORY.to_owned(),
         };
-        self.hold_lock("node2", &first);
+        self.hold_lock("node2", &first_lock);
         let push = self.spawn(&["bootstrap", "push", bundle]);
-        self.await_lock_waiter("node2", &first);
-        let came =
+        self.await_lock_waiter("node2", &first_lock);
+        let has_blob =
             format!("test -e {DIRECTORY}/blobs/{} && ! ls {DIRECTORY}/incoming/*", hash::digest_bytes(big).blob_path());
-        eventually("the primary has all", LIMIT, || self.try_sh("node1", &came).0 == 0);
+        eventually("the primary has all", LIMIT, || self.try_sh("node1", &has_blob).0 == 0);
         if stage >= Stage::Staging {
             let staged = format!(
                 "grep -l '\"content\":{{\"bundle\":\"{}\"' {DIRECTORY}/generations/*-*/generation.json",
@@ -344,11 +350,13 @@ impl Demo {
             );
             eventually("the primary has staged it", LIMIT, || self.try_sh("node1", &staged).0 == 0);
         }
-        for (from, waits, goes) in [(Stage::Staged, "node1", "node2"), (Stage::Flipping, "node2", "node1")] {
+        for (from, blocked_host, released_host) in
+            [(Stage::Staged, "node1", "node2"), (Stage::Flipping, "node2", "node1")]
+        {
             if stage >= from {
-                self.hold_lock(waits, DIRECTORY);
-                self.release_lock(goes);
-                self.await_lock_waiter(waits, DIRECTORY);
+                self.hold_lock(blocked_host, DIRECTORY);
+                self.release_lock(released_host);
+                self.await_lock_waiter(blocked_host, DIRECTORY);
             }
         }
         push
@@ -368,7 +376,7 @@ impl Demo {
 }
 
 #[test]
-fn a_push_may_break_at_every_stage() {
+fn a_push_interrupted_at_any_stage_stays_atomic_and_resumes() {
     let mut demo = deployed("e2e-pushes", EXAMPLE, 3, "");
     let stages = [Stage::Sending, Stage::Staging, Stage::Staged, Stage::Flipping];
     let disruptions = [
@@ -422,8 +430,11 @@ fn a_push_may_break_at_every_stage() {
         }
         demo.fail_back_to_primary();
         let again = demo.run(&["bootstrap", "push", &path]).expect(0).stdout;
-        let have_all = if stage == Stage::Sending { &PAIR[..1] } else { &PAIR };
-        assert!(have_all.iter().all(|host| again.says(msg!("bootstrap-lacks", host = host, size = "0 B"))), "{again}");
+        let complete_hosts = if stage == Stage::Sending { &PAIR[..1] } else { &PAIR };
+        assert!(
+            complete_hosts.iter().all(|host| again.says(msg!("bootstrap-lacks", host = host, size = "0 B"))),
+            "{again}"
+        );
         demo.both_serve(&name);
         before = name;
     }
@@ -431,7 +442,7 @@ fn a_push_may_break_at_every_stage() {
 
 /// The run adds a service, whose package is being downloaded from the active host.
 #[test]
-fn apply_continues_when_the_active_host_dies() {
+fn apply_continues_if_the_active_bootstrap_host_is_killed() {
     let mut demo = deployed(
         "e2e-pair-apply",
         &EXAMPLE.replace("roles: [control] }", "roles: [control, build] }"),
@@ -484,17 +495,17 @@ fn removing_hosts_does_not_affect_external_clients() {
     };
     let first = root();
     demo.sh("node4", "cp -r /etc/quorate/pki /root/copy");
-    let ask_etcd = format!(
+    let query_etcd = format!(
         "cd /root/copy; ETCDCTL_API=3 etcdctl --insecure-skip-tls-verify --cert host.crt --key host.key --endpoints https://{}:2379 get a",
         demo.address("node3")
     );
-    demo.sh("node4", &ask_etcd);
+    demo.sh("node4", &query_etcd);
     let removed = demo.run(&["node", "remove", "node4", "--yes"]).expect(0).stdout;
     assert!(
         removed.says(msg!("note-authority-outside-stays")) && !removed.says(msg!("note-node-had-outside-key")),
         "{removed}"
     );
-    assert_ne!(demo.try_sh("node4", &ask_etcd).0, 0);
+    assert_ne!(demo.try_sh("node4", &query_etcd).0, 0);
     let second = root();
     assert!(second != first && served(&first) && served(&second) && demo.pulls());
     demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any");
@@ -514,30 +525,29 @@ fn removing_hosts_does_not_affect_external_clients() {
     demo.assert_plan_is_empty();
 }
 
-/// Interrupts a CA rotation. Every command must name the one that resumes it.
+/// Interrupts a CA rotation. Every command must then suggest `secret rotate --authorities`.
 fn interrupt_ca_rotation(demo: &Demo) {
     let rotate = demo.spawn(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]);
     eventually("it has begun", LIMIT, || demo.pending_steps(rotate.id()) > 0);
     assert!(Command::new("kill").args(["-INT", &rotate.id().to_string()]).status().unwrap().success());
-    for said in [ended(rotate).expect(130), demo.status().expect(3), demo.apply()] {
-        let said = said.stdout + &said.stderr;
-        assert!(said.contains("secret rotate --authorities") && !said.contains("`quorate apply"), "{said}");
+    for output in [ended(rotate).expect(130), demo.status().expect(3), demo.apply()] {
+        let output = output.stdout + &output.stderr;
+        assert!(output.contains("secret rotate --authorities") && !output.contains("`quorate apply"), "{output}");
     }
 }
 
-/// Neither an offline root key nor an interrupted rotation silently leaves a removed host trusted, or locks clients
-/// out.
+/// A removed host never stays trusted without a warning, and clients are never locked out.
 #[test]
-fn a_host_is_replaced_without_the_root_key_and_during_a_rotation() {
+fn a_host_is_replaced_without_the_root_ca_key_and_during_a_ca_rotation() {
     let mut demo = deployed("e2e-pair-bad-time", EXAMPLE, 5, "");
-    let (key, away) = (demo.state().join("quorate/demo/root-ca.key"), demo.directory().join("away"));
+    let (key, moved_key) = (demo.state().join("quorate/demo/root-ca.key"), demo.directory().join("away"));
     let first = fs::read_to_string(key.with_extension("crt")).unwrap();
     net::crypto::install_provider();
-    let (service, at) = (components::registry::service(&demo.cluster()).unwrap(), demo.address("node4"));
+    let (service, address) = (components::registry::service(&demo.cluster()).unwrap(), demo.address("node4"));
     let accepted =
-        |by: &str| net::registry::Client::new(&service, at.parse().unwrap(), by.as_bytes(), LIMIT).fetch().is_ok();
+        |ca: &str| net::registry::Client::new(&service, address.parse().unwrap(), ca.as_bytes(), LIMIT).fetch().is_ok();
     let trusted = |demo: &Demo| demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
-    fs::rename(&key, &away).unwrap();
+    fs::rename(&key, &moved_key).unwrap();
     assert_output(demo.run(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]), 2, "root-ca.key");
     let successor = format!("node4={}", demo.address("node4"));
     assert_output(
@@ -548,27 +558,27 @@ fn a_host_is_replaced_without_the_root_key_and_during_a_rotation() {
     assert_output(demo.run(&["status"]), 3, "secret rotate --authorities");
     assert!(accepted(&first));
 
-    fs::rename(&away, &key).unwrap();
+    fs::rename(&moved_key, &key).unwrap();
     interrupt_ca_rotation(&demo);
-    let known = trusted(&demo);
+    let previous_cas = trusted(&demo);
     demo.lab.kill("node2").unwrap();
     let successor = format!("node5={}", demo.address("node5"));
     let removed = demo.run(&["node", "replace", "node2", &successor, "--lost", "--yes"]).expect(0).stdout;
     let (once, again) = removed.split_at(msg!("note-authority-once-more").position(&removed).unwrap());
     assert!(!once.says(msg!("note-authority-hand-out")) && again.says(msg!("note-authority-hand-out")), "{removed}");
-    assert!(!accepted(&known) && accepted(&trusted(&demo)));
+    assert!(!accepted(&previous_cas) && accepted(&trusted(&demo)));
     demo.assert_plan_is_empty();
 }
 
-/// The pair cannot have three hosts, so the old one leaves first. An unusable successor is refused before that.
+/// The pair cannot have three hosts, so the old one is removed first. An unusable replacement is refused before that.
 #[test]
-fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
+fn replacing_a_bootstrap_host_loses_no_upload() {
     let demo = deployed("e2e-pair-successor", &EXAMPLE.replace("# uploads:", "uploads:"), 4, "");
     demo.log_in("skopeo");
     assert_eq!(demo.upload("1", 8).0, 0);
     let successor = format!("node4={}", demo.address("node4"));
-    let theirs = "server { listen 443; }";
-    demo.sh("node4", &format!("echo '{theirs}' > /etc/nginx/sites-enabled/default; systemctl start nginx"));
+    let foreign_site = "server { listen 443; }";
+    demo.sh("node4", &format!("echo '{foreign_site}' > /etc/nginx/sites-enabled/default; systemctl start nginx"));
     assert_output(
         demo.run(&["node", "replace", "node1", &successor, "--yes"]),
         1,
@@ -578,21 +588,22 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
     demo.sh("node4", "systemctl stop nginx");
     let root = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
     demo.sh("node1", "cp -r /etc/quorate/bootstrap/tls /root/copy");
-    let pose = "systemd-run -q openssl s_server -www -accept 8443 -key /root/copy/server.key -cert /root/copy/server.crt \
+    let impersonate = "systemd-run -q openssl s_server -www -accept 8443 -key /root/copy/server.key -cert /root/copy/server.crt \
                 -cert_chain /root/copy/server.crt";
-    demo.sh("node1", pose);
-    let verdict = |host: &str, port: u16| {
-        let ask = format!("openssl s_client -CAfile /etc/quorate/pki/ca.crt -connect {}:{port}", demo.address(host));
-        demo.try_sh("node3", &format!("{ask} </dev/null | grep -m1 '^Verification'")).1
+    demo.sh("node1", impersonate);
+    let verification = |host: &str, port: u16| {
+        let connect =
+            format!("openssl s_client -CAfile /etc/quorate/pki/ca.crt -connect {}:{port}", demo.address(host));
+        demo.try_sh("node3", &format!("{connect} </dev/null | grep -m1 '^Verification'")).1
     };
-    eventually("the copy is accepted", LIMIT, || verdict("node1", 8443) == "Verification: OK\n");
+    eventually("the copy is accepted", LIMIT, || verification("node1", 8443) == "Verification: OK\n");
     assert_output(
         demo.run(&["node", "replace", "node1", &successor, "--yes"]),
         0,
         msg!("note-node-had-outside-key", hosts = "node1"),
     );
-    assert!(verdict("node1", 8443).starts_with("Verification error"));
-    assert_eq!(verdict("node4", 443), "Verification: OK\n");
+    assert!(verification("node1", 8443).starts_with("Verification error"));
+    assert_eq!(verification("node4", 443), "Verification: OK\n");
     demo.wait_until_pair_is_healthy();
     assert!(demo.pulls_upload(&demo.address("node4"), "1") && demo.upload("2", 1).0 == 0);
     assert!(fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap().starts_with(&root));
@@ -611,17 +622,17 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
 
 /// A site may have no other machine, so the binary, the key and the bundle are on the primary.
 #[test]
-fn the_operators_machine_is_the_first_bootstrap_host() {
+fn the_cluster_can_be_deployed_from_the_bootstrap_primary() {
     let demo = Demo::of_options(EXAMPLE, Options { bare: false, ..options("e2e-pair-own", 3) });
     let file = fs::read_to_string(demo.file()).unwrap();
     let key = file.lines().find_map(|line| line.trim().strip_prefix("keyFile: ")).unwrap();
-    let program = fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap();
+    let binary = fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap();
     let file = file.replace(key, "/root/key");
-    for (name, bytes) in [("key", &fs::read(key).unwrap()), ("cluster.yaml", &file.into()), ("quorate", &program)] {
+    for (name, bytes) in [("key", &fs::read(key).unwrap()), ("cluster.yaml", &file.into()), ("quorate", &binary)] {
         let put = format!("umask 077; cat > /root/{name}; chmod u+x /root/{name}");
         assert_eq!(demo.lab.exec_with_stdin("node1", &["sh", "-c", &put], bytes).unwrap().code, 0);
     }
-    // The bundle is built on a disk with no spare room.
+    // The bundle is built on a disk with no spare space.
     let script = "set -e; cd /root; mkdir files disk; mount -t tmpfs -o size=33m disk disk
         for n in 1 2 3 4; do head -c 8M /dev/urandom > files/$n; done; printf 'this is own' > 'files/read me'
         echo '{ name: own, files: [{ from: files/1 }, { from: files/2 }, { from: files/3 }, { from: files/4 }, { from: files/read me }] }' > bundle.yaml

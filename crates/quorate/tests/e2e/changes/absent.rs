@@ -8,8 +8,8 @@ use serde_json::Value;
 use crate::changes::kill_walk::{Point, pause_apply};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
-/// Time limit of a run without a host. The database bootstrap gives up after 45 s and a connection after about 20 s;
-/// the rest is slack for a busy machine.
+/// Time limit of a run with an offline host. The database bootstrap gives up after 45 s and a connection after about 20
+/// s; the rest is slack for a busy machine.
 const BOUND: Duration = Duration::from_secs(120);
 
 /// Asserts that the run failed in time and reported the host. Returns its report.
@@ -68,19 +68,19 @@ fn lose_host_during_step(name: &str, step: &str, host: &str) {
     let begun = Instant::now();
     demo.lab.kill(host).unwrap();
     let report = assert_reported(operator.wait_with_output().unwrap().into(), begun.elapsed(), host);
-    assert!(report["outcomes"][step]["failed"].is_object(), "the step that it had begun: {report}");
+    assert!(report["outcomes"][step]["failed"].is_object(), "the running step must fail: {report}");
     demo.lab.start(host).unwrap();
     demo.apply().expect(0);
     demo.assert_converged();
 }
 
 #[test]
-fn a_host_lost_while_the_clusters_are_bootstrapped() {
+fn apply_converges_after_a_host_is_killed_during_the_galera_bootstrap() {
     lose_host_during_step("e2e-absent-found", "galera/node2/run", "node2");
 }
 
 #[test]
-fn the_host_that_creates_the_accounts_is_lost() {
+fn apply_converges_after_a_host_is_killed_during_account_creation() {
     lose_host_during_step("e2e-absent-once", "galera/node1/once", "node1");
 }
 
@@ -111,15 +111,15 @@ fn a_cluster_whose_members_are_unreachable_is_not_bootstrapped_again() {
     for host in ["node1", "node2"] {
         let blocked = &report["outcomes"][format!("galera/{host}/run")]["blocked"];
         assert_eq!(blocked["code"], "galera-bootstrap-needs-all", "{report}");
-        let runs = demo.try_sh(host, "systemctl is-active mariadb").1;
-        assert!(!runs.starts_with("activ"), "{host}: {runs}");
+        let unit_state = demo.try_sh(host, "systemctl is-active mariadb").1;
+        assert!(!unit_state.starts_with("activ"), "{host}: {unit_state}");
     }
 
     demo.lab.start("node3").unwrap();
     demo.apply().expect(0);
     demo.assert_converged();
     for host in HOSTS {
-        assert_eq!(demo.galera(host).0, before, "{host}: the cluster that it was");
-        assert_eq!(demo.etcdctl(host, "get kept --print-value-only"), "yes\n", "{host}: with what it knew");
+        assert_eq!(demo.galera(host).0, before, "{host}: the Galera cluster UUID changed");
+        assert_eq!(demo.etcdctl(host, "get kept --print-value-only"), "yes\n", "{host}: etcd lost data");
     }
 }

@@ -10,24 +10,24 @@ const ONLY_ADMIN: &str = "useradd -m -p '*' admin && cp -r /root/.ssh /home/admi
     printf 'Port 2222\\nAllowUsers admin\\n' > /etc/ssh/sshd_config.d/00-admin.conf && systemctl restart ssh";
 
 #[test]
-fn another_login_and_another_password_restart_nothing() {
+fn changing_the_ssh_login_or_a_database_password_restarts_nothing() {
     let demo = Demo::deployed("e2e-access");
     let running = || HOSTS.map(|host| ["etcd", "mariadb", "quorate-agent"].map(|unit| demo.invocation(host, unit)));
     let (before, writer) = (running(), Writer::start(&demo));
     for host in HOSTS {
         demo.sh(host, ONLY_ADMIN);
     }
-    assert_ne!(demo.apply().code, 0, "the former login is closed");
+    assert_ne!(demo.apply().code, 0, "the old login is disabled");
     demo.edit("    user: root\n", "    user: admin\n    port: 2222\n    sudo: {}\n");
     let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
     assert_eq!(done["outcomes"], serde_json::json!({}));
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
 
-    let former = demo.password("platform");
+    let old_password = demo.password("platform");
     demo.run(&["secret", "rotate", "--account", "platform", "--yes"]).expect(0);
-    let gets_in = |password: &str| connect(&demo.database_vip(), password).is_ok();
-    assert!(gets_in(&demo.password("platform")) && !gets_in(&former));
+    let can_connect = |password: &str| connect(&demo.database_vip(), password).is_ok();
+    assert!(can_connect(&demo.password("platform")) && !can_connect(&old_password));
     assert_eq!(running(), before);
     written.assert_on(&demo, "node3");
 }

@@ -44,7 +44,7 @@ const CORE: [&str; 6] = [
     "galera/node1/once",
     "vip/node1/run",
 ];
-/// Sample sizes for the core steps and for the others.
+/// Sample sizes for the critical steps and for the others.
 const SAMPLES: [usize; 2] = [3, 1];
 /// Time until a killed run's lock is released or has expired, with slack for a busy machine.
 const LOCK_LIMIT: Duration = Duration::from_secs(45);
@@ -60,20 +60,21 @@ pub fn pause_apply(demo: &Demo, step: &str, point: Point) -> Child {
     pause_command(demo, &APPLY, step, point)
 }
 
-fn pause_command(demo: &Demo, words: &[&str], step: &str, point: Point) -> Child {
+fn pause_command(demo: &Demo, args: &[&str], step: &str, point: Point) -> Child {
     let begun = Instant::now();
     loop {
-        let mut child = demo.spawn(&[words, &["--hold-at", &format!("{step}:{}", point.word())]].concat());
+        let mut child = demo.spawn(&[args, &["--hold-at", &format!("{step}:{}", point.word())]].concat());
         let mark = format!("-{} {step}\n", child.id());
-        let mut over = false;
+        let mut has_exited = false;
         eventually(&format!("{step} stands still at {point:?}"), STEP_LIMIT, || {
-            over = child.try_wait().unwrap().is_some();
-            over || match point {
-                Point::Operator => demo.is_step_pending(child.id(), step),
-                _ => demo.try_sh(host_of(step), "cat /run/quorate-held").1.ends_with(&mark),
-            }
+            has_exited = child.try_wait().unwrap().is_some();
+            has_exited
+                || match point {
+                    Point::Operator => demo.is_step_pending(child.id(), step),
+                    _ => demo.try_sh(host_of(step), "cat /run/quorate-held").1.ends_with(&mark),
+                }
         });
-        if !over {
+        if !has_exited {
             return child;
         }
         wait_for_lock(begun, &child.wait_with_output().unwrap().into());
@@ -102,15 +103,18 @@ pub fn kill_at(demo: &Demo, step: &str, point: Point) {
 }
 
 /// Like [`kill_at`], for any command that executes steps.
-pub fn kill_command_at(demo: &Demo, words: &[&str], step: &str, point: Point) {
-    let mut operator = pause_command(demo, words, step, point);
+pub fn kill_command_at(demo: &Demo, args: &[&str], step: &str, point: Point) {
+    let mut operator = pause_command(demo, args, step, point);
     let pid = operator.id();
     operator.kill().unwrap();
     operator.wait().unwrap();
-    assert!(demo.is_step_pending(pid, step), "{step} {point:?}: the operator's journal holds the intent alone");
+    assert!(demo.is_step_pending(pid, step), "{step} {point:?}: not pending in the operator's journal");
     if point != Point::Operator {
         kill_helper(demo, host_of(step));
-        assert!(demo.is_step_pending_on(host_of(step), pid, step), "{step} {point:?}: so does the host's");
+        assert!(
+            demo.is_step_pending_on(host_of(step), pid, step),
+            "{step} {point:?}: not pending in the host's journal"
+        );
     }
 }
 
@@ -150,14 +154,14 @@ fn all_steps(name: &str) -> Vec<String> {
 }
 
 #[test]
-fn kill_walk_of_the_steps_where_most_is_at_stake() {
+fn apply_converges_after_a_kill_at_each_critical_step() {
     for step in cases(CORE, SAMPLES[0]) {
         walk("e2e-kill-core", step);
     }
 }
 
 #[test]
-fn kill_walk_of_the_other_steps() {
+fn apply_converges_after_a_kill_at_each_other_step() {
     let mut others = all_steps("e2e-kill-walk");
     for step in CORE {
         assert!(others.iter().any(|o| o == step), "{step} is no step: {others:?}");
@@ -170,7 +174,7 @@ fn kill_walk_of_the_other_steps() {
 
 /// If only a helper is killed, the CLI reports it and releases the lock, and the next run continues.
 #[test]
-fn kill_walk_of_the_helper_alone() {
+fn apply_converges_after_only_the_helper_is_killed() {
     let demo = Demo::fresh("e2e-kill-helper");
     let killed = |step: &str, point: Point| {
         let begun = Instant::now();
@@ -205,7 +209,7 @@ fn restart_order(demo: &Demo) -> [&'static str; 3] {
 
 /// The next run performs the pending restarts of reconfigured members, and repeats no completed one.
 #[test]
-fn kill_walk_of_a_rolling_change() {
+fn a_killed_rolling_restart_resumes_without_repeating_a_restart() {
     let demo = Demo::deployed("e2e-kill-rolling");
     let starts = || HOSTS.map(|h| (h, demo.invocation(h, "mariadb")));
     let restarted = |before: &[(&'static str, String)]| {
@@ -213,7 +217,7 @@ fn kill_walk_of_a_rolling_change() {
         let changed = now.iter().zip(before).filter(|(now, before)| now != before);
         changed.map(|((host, _), _)| *host).collect::<BTreeSet<_>>()
     };
-    let owes = |host: &str| demo.sh(host, "cat /var/lib/quorate/debts.json").contains("mariadb.service");
+    let has_pending_restart = |host: &str| demo.sh(host, "cat /var/lib/quorate/debts.json").contains("mariadb.service");
     let connections = |value: &str| {
         for host in HOSTS {
             assert_eq!(demo.sh(host, "mariadb -NBe 'SELECT @@max_connections'").trim(), value, "{host}");
@@ -224,33 +228,33 @@ fn kill_walk_of_a_rolling_change() {
     let before = starts();
     demo.edit("galera: {}", "galera: { maxConnections: 301 }");
     kill_at(&demo, &format!("galera/{second}/run"), Point::BeforeAction);
-    assert_eq!([first, second, third].map(owes), [false, true, true]);
-    let owed = || {
+    assert_eq!([first, second, third].map(has_pending_restart), [false, true, true]);
+    let pending_work = || {
         let status = demo.status();
         let owed = status.json()["owed"][0].clone();
         let named = owed["args"]["named"].as_str().unwrap_or_default().split(", ").map(str::to_owned);
         (status.code, owed["code"].to_string(), named.collect::<BTreeSet<_>>())
     };
-    // The other hosts notice within moments that the run has died.
+    // The other hosts need a few seconds to detect that the run has died.
     let steps = BTreeSet::from([second, third].map(|host| format!("galera/{host}/run")));
     let expected = (3, r#""run-not-ended""#.to_owned(), steps);
-    eventually("the status says what the dead run owes", Duration::from_secs(20), || owed() == expected);
+    eventually("the status says what the dead run owes", Duration::from_secs(20), || pending_work() == expected);
     assert_eq!(restarted(&before), BTreeSet::from([first]), "one after another");
     let between = starts();
     converge(&demo);
     demo.status().expect(0);
     connections("301");
-    assert_eq!(restarted(&between), BTreeSet::from([second, third]), "only those that owed it");
+    assert_eq!(restarted(&between), BTreeSet::from([second, third]), "only pending restarts are performed");
 
     let [first, second, third] = restart_order(&demo);
     demo.edit("maxConnections: 301", "maxConnections: 302");
     // No restart has begun while the run is paused at the first host.
     kill_at(&demo, &format!("galera/{first}/configure"), Point::BeforeResult);
-    assert!(owes(first), "noted before the file changed");
+    assert!(has_pending_restart(first), "the pending restart is recorded before the file changes");
     kill_at(&demo, &format!("galera/{first}/run"), Point::BeforeResult);
-    assert!(!owes(first));
+    assert!(!has_pending_restart(first));
     let between = starts();
     converge(&demo);
     connections("302");
-    assert_eq!(restarted(&between), BTreeSet::from([second, third]), "only those that owed it");
+    assert_eq!(restarted(&between), BTreeSet::from([second, third]), "only pending restarts are performed");
 }

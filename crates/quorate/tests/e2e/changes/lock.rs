@@ -28,7 +28,6 @@ fn await_intent(demo: &Demo, host: &str, step: &str) {
     eventually(&format!("the intent of {step}"), Duration::from_secs(40), || demo.try_sh(host, &entry).0 == 0);
 }
 
-/// Waits for a child process.
 fn ended(child: Child) -> Ended {
     child.wait_with_output().unwrap().into()
 }
@@ -71,13 +70,13 @@ fn a_killed_run_releases_the_lock(demo: &Demo) {
     let upload = "cd /var/lib/quorate/bin && pgrep -f '^/var/lib/quorate/bin/.* helper' && cp -p quorate-* .new && mv .new quorate-*";
     eventually("the running helper is replaced", Duration::from_secs(60), || demo.try_sh("node2", upload).0 == 0);
     await_intent(demo, "node1", "etcd/node1/run");
-    // Other steps continue while one is paused. Wait for them, so that their changes are not blamed on the second run.
+    // Other steps continue while one is paused. Wait for them, or their changes would look like the second run's.
     let mut before = state_of_hosts(demo);
     eventually("the held run comes to rest", Duration::from_secs(60), || {
         std::thread::sleep(Duration::from_secs(2));
         let now = state_of_hosts(demo);
-        let rests = demo.pending_steps(first.id()) == 1;
-        std::mem::replace(&mut before, now.clone()) == now && rests
+        let is_idle = demo.pending_steps(first.id()) == 1;
+        std::mem::replace(&mut before, now.clone()) == now && is_idle
     });
 
     demo.sh("node2", "test -x /usr/local/lib/quorate/quorate");
@@ -134,11 +133,11 @@ fn a_stale_file_is_refused_with_a_diff() {
     demo.run(&["plan", "-o", plan]).expect(0);
     demo.run(&["apply", "--plan", plan, "--yes"]).expect(0);
     no_steps(&demo);
-    saved_plans(&demo, plan);
-    generations(&demo);
+    a_stale_saved_plan_is_refused(&demo, plan);
+    a_file_of_another_generation_is_refused(&demo);
 }
 
-fn saved_plans(demo: &Demo, plan: &str) {
+fn a_stale_saved_plan_is_refused(demo: &Demo, plan: &str) {
     let file = "/etc/nginx/conf.d/quorate.conf";
     demo.sh("node1", &format!("echo '# a' >> {file}"));
     demo.run(&["plan", "-o", plan]).expect(0);
@@ -150,52 +149,52 @@ fn saved_plans(demo: &Demo, plan: &str) {
     demo.sh("node2", &format!("echo '# b' >> {file}"));
     let before = state_of_hosts(demo);
     demo.run(&["apply", "--plan", plan, "--yes"]).expect(2);
-    assert_eq!(state_of_hosts(demo), before, "a plan that the hosts have moved past changes nothing");
+    assert_eq!(state_of_hosts(demo), before, "a stale plan changes nothing");
     demo.apply().expect(0);
     demo.run(&["apply", "--plan", plan, "--yes"]).expect(2);
     no_steps(demo);
 }
 
-fn generations(demo: &Demo) {
-    let elsewhere = demo.directory().join("elsewhere");
-    let other =
-        |words: &[&str]| -> Ended { demo.command(words).env("XDG_STATE_HOME", &elsewhere).output().unwrap().into() };
+fn a_file_of_another_generation_is_refused(demo: &Demo) {
+    let other_state = demo.directory().join("elsewhere");
+    let run_elsewhere =
+        |args: &[&str]| -> Ended { demo.command(args).env("XDG_STATE_HOME", &other_state).output().unwrap().into() };
     // Another machine with the deployed file changes nothing.
-    let same = other(&["apply", "--yes", "--json"]).expect(0).json();
+    let same = run_elsewhere(&["apply", "--yes", "--json"]).expect(0).json();
     assert_eq!((&same["generation"], same["outcomes"].as_object().unwrap().len()), (&1.into(), 0));
 
     // A third machine has no local state, and a different file.
-    std::fs::remove_dir_all(&elsewhere).unwrap();
-    let ours = std::fs::read_to_string(demo.file()).unwrap();
+    std::fs::remove_dir_all(&other_state).unwrap();
+    let original = std::fs::read_to_string(demo.file()).unwrap();
     demo.edit("galera: {}", "galera: { maxConnections: 333 }");
     let before = state_of_hosts(demo);
-    for words in [&["plan"][..], &["apply", "--yes"]] {
-        let refused = other(words).expect(2);
+    for args in [&["plan"][..], &["apply", "--yes"]] {
+        let refused = run_elsewhere(args).expect(2);
         let text = format!("{}{}", refused.stdout, refused.stderr);
         assert!(text.contains("galera: {}") && text.contains("maxConnections: 333"), "what changed is shown: {text}");
         assert!(text.contains("--from-generation"), "and what to do: {text}");
-        let line = |sign: &str| text.lines().find(|line| line.starts_with(sign)).unwrap_or_default();
+        let line = |prefix: &str| text.lines().find(|line| line.starts_with(prefix)).unwrap_or_default();
         assert!(line("--- ").says(msg!("diff-deployed")) && line("+++ ").says(msg!("diff-local")), "{text}");
         assert!(line("-  ").contains("galera: {}") && line("+  ").contains("maxConnections: 333"), "{text}");
         assert!(text.says(msg!("note-file-stale", by = "*@* (pid *)", at = "2*-*-* *:*:* UTC")), "{text}");
     }
-    other(&["apply", "--yes", "--from-generation", "7"]).expect(2);
+    run_elsewhere(&["apply", "--yes", "--from-generation", "7"]).expect(2);
     assert_eq!(state_of_hosts(demo), before, "a refused file changes nothing");
 
-    let accepted = other(&["apply", "--yes", "--json", "--from-generation", "1"]).expect(0).json();
+    let accepted = run_elsewhere(&["apply", "--yes", "--json", "--from-generation", "1"]).expect(0).json();
     assert_eq!(accepted["generation"], 2);
 
     // Now the first machine's file is stale.
-    std::fs::write(demo.file(), format!("{ours}# mine\n")).unwrap();
+    std::fs::write(demo.file(), format!("{original}# mine\n")).unwrap();
     let stale = demo.run(&["apply", "--yes"]).expect(2);
     assert!(stale.stderr.contains("maxConnections: 333"), "{}", stale.stderr);
 }
 
 #[test]
-fn selected_steps_are_applied_alone() {
+fn apply_runs_only_the_selected_steps() {
     let demo = Demo::fresh("e2e-select");
-    let done = |words: &[&str]| -> Vec<String> {
-        let report = demo.run(words).json();
+    let done = |args: &[&str]| -> Vec<String> {
+        let report = demo.run(args).json();
         let outcomes = report["outcomes"].as_object().unwrap_or_else(|| panic!("{report}"));
         for (step, outcome) in outcomes {
             assert!(outcome.get("done").is_some(), "{step}: {outcome}");
@@ -258,8 +257,8 @@ fn ctrl_c_twice(demo: &Demo, step: &str) {
     eventually("the step is under way", Duration::from_secs(60), || demo.is_step_pending(pid, step));
     let ctrl_c = || assert!(Command::new("kill").args(["-INT", &pid.to_string()]).status().unwrap().success());
     ctrl_c();
-    let mut said = BufReader::new(run.stderr.take().unwrap()).lines();
-    assert!(said.any(|line| line.unwrap().says(msg!("apply-stopping"))));
+    let mut lines = BufReader::new(run.stderr.take().unwrap()).lines();
+    assert!(lines.any(|line| line.unwrap().says(msg!("apply-stopping"))));
     // Within half a second, it would count as a duplicate of the first.
     std::thread::sleep(Duration::from_secs(1));
     assert_eq!(run.try_wait().unwrap(), None);

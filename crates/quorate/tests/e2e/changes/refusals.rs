@@ -26,20 +26,20 @@ fn state_of_all(demo: &Demo) -> [String; 4] {
 }
 
 /// An unmanaged server on a future member is left unchanged, and can still restart.
-fn foreign_data(demo: &Demo) {
+fn an_unmanaged_database_server_is_refused(demo: &Demo) {
     demo.sh("node2", "systemctl start mariadb && mariadb -e 'CREATE DATABASE shop'");
     // A relocated data directory, and a second server that reads the same option files.
     let moved = "/etc/mysql/mariadb.conf.d/60-moved.cnf";
     demo.sh("node1", &format!("printf '[mysqld]\\ndatadir = /data/mysql\\n' > {moved}"));
     let neighbour = Neighbour::start(demo, "node3", "--defaults-extra-file");
     let before = state_of_all(demo);
-    for words in [&["check", "--hosts"][..], &["plan"], &["apply", "--yes"]] {
-        let refused = demo.run(words).expect(1);
-        let said = format!("{}{}", refused.stdout, refused.stderr);
-        for (host, what) in
+    for args in [&["check", "--hosts"][..], &["plan"], &["apply", "--yes"]] {
+        let refused = demo.run(args).expect(1);
+        let output = format!("{}{}", refused.stdout, refused.stderr);
+        for (host, expected) in
             [("node1", moved.into()), ("node2", "shop".into()), ("node3", msg!("note-preflight-server-shares-files"))]
         {
-            assert!(said.lines().any(|line| line.contains(host) && line.says(&what)), "{words:?}: {said}");
+            assert!(output.lines().any(|line| line.contains(host) && line.says(&expected)), "{args:?}: {output}");
         }
     }
     assert_eq!(state_of_all(demo), before);
@@ -84,26 +84,26 @@ json.dump(manifest, open(path, 'w'))\""
 #[test]
 fn unsupported_changes_are_refused_without_touching_a_host() {
     // A host without data, whose removal from the file might seem harmless.
-    let more =
+    let fourth_host =
         "    - { name: node4, address: 10.88.0.14, roles: [gateway], failureDomain: { rack: a } }\n\n  endpoints:\n";
-    let example = EXAMPLE.replacen("\n  endpoints:\n", more, 1);
+    let example = EXAMPLE.replacen("\n  endpoints:\n", fourth_host, 1);
     let mut demo = Demo::with("e2e-whole", &example, ALL.len());
-    foreign_data(&demo);
+    an_unmanaged_database_server_is_refused(&demo);
     demo.apply().expect(0);
 
     let file = std::fs::read_to_string(demo.file()).unwrap();
     let before = state_of_all(&demo);
-    let gone = file.lines().find(|l| l.contains("name: node4")).unwrap();
+    let node4_line = file.lines().find(|l| l.contains("name: node4")).unwrap();
     let third = format!("{}13", demo.prefix());
     let cases = [
         ("another mode", file.replace("galera: {}", "replication: {}"), "galera".into()),
-        ("a host that left", file.replace(gone, ""), "node4".into()),
+        ("a host that left", file.replace(node4_line, ""), "node4".into()),
         ("a host with another name", file.replace("name: node3", "name: omega"), "node3".into()),
         (
             "a host in another's place",
             file.replace("name: node3", "name: node5")
                 .replace(&third, &format!("{}14", demo.prefix()))
-                .replace(gone, ""),
+                .replace(node4_line, ""),
             "node3".into(),
         ),
         (
@@ -113,21 +113,21 @@ fn unsupported_changes_are_refused_without_touching_a_host() {
         ),
         ("a member that moved", file.replace(&third, &format!("{}33", demo.prefix())), "node3".into()),
     ];
-    for (case, text, named) in cases {
+    for (case, text, expected) in cases {
         assert_ne!(text, file, "{case}");
         std::fs::write(demo.file(), text).unwrap();
-        for words in [&["plan"][..], &["apply", "--yes"]] {
-            let refused = demo.run(words).expect(1);
-            assert!(refused.stderr.says(&named), "{case}, {words:?}: {}", refused.stderr);
+        for args in [&["plan"][..], &["apply", "--yes"]] {
+            let refused = demo.run(args).expect(1);
+            assert!(refused.stderr.says(&expected), "{case}, {args:?}: {}", refused.stderr);
         }
         // On a busy machine, a probe may time out.
-        let mut said = String::new();
+        let mut stderr = String::new();
         eventually("the running cluster is healthy", LIMIT, || {
             let status = demo.run(&["status"]);
-            said = status.stderr;
+            stderr = status.stderr;
             status.code == 0
         });
-        assert!(said.says(msg!("note-file-differs")), "{case}: {said}");
+        assert!(stderr.says(msg!("note-file-differs")), "{case}: {stderr}");
         assert_eq!(state_of_all(&demo), before, "{case}");
     }
 

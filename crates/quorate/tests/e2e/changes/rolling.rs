@@ -11,8 +11,8 @@ use crate::messages::{Says, msg};
 use crate::support::writer::Writer;
 use crate::support::{Demo, HOSTS, StopSignal, eventually};
 
-/// The only evidence that clients are served throughout a rolling restart. It allows for Galera's 1 s failure detection
-/// and one 5 s read timeout of the writer. bench/failover.py holds the speed goal.
+/// The longest allowed gap in writes during a rolling restart; no other check covers it. It allows for Galera's 1 s
+/// failure detection and one 5 s read timeout of the writer. bench/failover.py checks the performance target.
 const ONE_FAILOVER: Duration = Duration::from_secs(6);
 
 /// Polls a port on every host, and records which hosts are down at the same time.
@@ -27,8 +27,8 @@ impl Watch {
     }
 
     pub fn with_interval(demo: &Demo, port: u16, interval: Duration) -> Self {
-        let at = |k: usize| -> SocketAddr { format!("{}{}:{port}", demo.prefix(), 11 + k).parse().unwrap() };
-        let hosts: Vec<_> = (0..HOSTS.len()).map(at).collect();
+        let address_of = |k: usize| -> SocketAddr { format!("{}{}:{port}", demo.prefix(), 11 + k).parse().unwrap() };
+        let hosts: Vec<_> = (0..HOSTS.len()).map(address_of).collect();
         let stop = StopSignal::default();
         let flag = stop.flag();
         let down = move || -> Vec<usize> {
@@ -74,27 +74,27 @@ fn no_steps(demo: &Demo) {
 }
 
 #[test]
-fn a_change_that_needs_restarts_rolls_while_clients_write_and_stops_where_a_quorum_would_break() {
+fn rolling_restarts_keep_clients_writing_and_never_break_a_quorum() {
     let mut demo = Demo::deployed("e2e-rolling");
-    refused_setting(&demo);
-    galera(&demo);
-    fatal_setting(&demo);
-    etcd(&demo);
+    an_invalid_setting_is_refused(&demo);
+    galera_restarts_one_host_at_a_time(&demo);
+    a_fatal_setting_is_rolled_back(&demo);
+    etcd_restarts_one_host_at_a_time(&demo);
     the_guard_defers_restarts(&mut demo);
 }
 
 /// An unknown setting would prevent the restart, so it is refused before any change.
-fn refused_setting(demo: &Demo) {
+fn an_invalid_setting_is_refused(demo: &Demo) {
     let before = invocations(demo, "mariadb");
-    let (sound, wrong) = ("    galera: {}", "    settings: { slow_qery_log: ON }\n    galera: {}");
-    demo.edit(sound, wrong);
-    let kept = || demo.sh("node1", "cat /var/lib/quorate/state.json");
-    let state = kept();
-    let said = [&["plan"][..], &["apply", "--yes"]].map(|words| demo.run(words).expect(1).stderr);
-    assert!(said[0].contains("slow_qery_log") && said[1].starts_with(&said[0]), "{said:?}");
-    assert!(said[1].says(msg!("no-changes")), "{said:?}");
+    let (valid, invalid) = ("    galera: {}", "    settings: { slow_qery_log: ON }\n    galera: {}");
+    demo.edit(valid, invalid);
+    let stored_state = || demo.sh("node1", "cat /var/lib/quorate/state.json");
+    let state = stored_state();
+    let errors = [&["plan"][..], &["apply", "--yes"]].map(|args| demo.run(args).expect(1).stderr);
+    assert!(errors[0].contains("slow_qery_log") && errors[1].starts_with(&errors[0]), "{errors:?}");
+    assert!(errors[1].says(msg!("no-changes")), "{errors:?}");
     assert!(demo.run(&["check", "--hosts"]).expect(1).stdout.contains("slow_qery_log"));
-    assert!(state == kept(), "a refused file was recorded as applied");
+    assert!(state == stored_state(), "a refused file was recorded as applied");
     demo.edit("slow_qery_log: ON", "default_time_zone: Asia/Shanghai");
     assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!("note-settings-no-zone", zone = "Asia/Shanghai")));
     demo.edit("Asia/Shanghai", "'+08:00'");
@@ -104,7 +104,7 @@ fn refused_setting(demo: &Demo) {
     assert_eq!(before, invocations(demo, "mariadb"));
 }
 
-fn galera(demo: &Demo) {
+fn galera_restarts_one_host_at_a_time(demo: &Demo) {
     let others = ["etcd", "quorate-agent", "haproxy", "nginx", "keepalived"];
     let before = (invocations(demo, "mariadb"), others.map(|u| invocations(demo, u)));
     let (writer, watch) = (Writer::start(demo), Watch::start(demo, 3306));
@@ -137,26 +137,26 @@ fn galera(demo: &Demo) {
 }
 
 /// A valid setting that keeps the server from starting is rolled back on the first host, and reaches no other.
-fn fatal_setting(demo: &Demo) {
-    let (sound, fatal) = ("long_query_time: 0.5 }", "long_query_time: 0.5, tmpdir: /proc }");
-    let has = |host: &&str| demo.try_sh(host, "grep -rqE 'tmpdir = /(proc|nowhere)' /etc/mysql").0 == 0;
-    demo.edit(sound, &fatal.replace("proc", "nowhere"));
+fn a_fatal_setting_is_rolled_back(demo: &Demo) {
+    let (valid, fatal) = ("long_query_time: 0.5 }", "long_query_time: 0.5, tmpdir: /proc }");
+    let has_setting = |host: &&str| demo.try_sh(host, "grep -rqE 'tmpdir = /(proc|nowhere)' /etc/mysql").0 == 0;
+    demo.edit(valid, &fatal.replace("proc", "nowhere"));
     assert!(demo.apply().expect(1).stderr.says(msg!("note-settings-no-directory")));
-    assert_eq!(HOSTS.into_iter().filter(has).count(), 0);
+    assert_eq!(HOSTS.into_iter().filter(has_setting).count(), 0);
     demo.edit("/nowhere", "/proc");
     let failed = demo.apply().expect(1);
     assert!(failed.stderr.contains("/proc") && failed.stderr.says(msg!("note-rollback-config")), "{}", failed.stderr);
-    assert_eq!(HOSTS.into_iter().filter(has).count(), 0);
+    assert_eq!(HOSTS.into_iter().filter(has_setting).count(), 0);
     eventually("the server rejoins with its previous settings", Duration::from_secs(60), || {
         HOSTS.iter().all(|host| demo.galera(host).1 == "3")
     });
-    demo.edit(fatal, sound);
+    demo.edit(fatal, valid);
     demo.apply().expect(0);
     no_steps(demo);
 }
 
 /// etcd has no settings in the cluster file, so edit its file on the hosts. Reverting that needs a restart.
-fn etcd(demo: &Demo) {
+fn etcd_restarts_one_host_at_a_time(demo: &Demo) {
     for host in HOSTS {
         demo.sh(host, "echo '# edited' >> /etc/quorate/etcd/etcd.env");
     }
@@ -174,50 +174,50 @@ fn etcd(demo: &Demo) {
 fn the_guard_defers_restarts(demo: &mut Demo) {
     demo.lab.kill("node3").unwrap();
     demo.edit("maxConnections: 333", "maxConnections: 334");
-    let left = ["node1", "node2"];
-    let before = left.map(|h| demo.invocation(h, "mariadb"));
+    let survivors = ["node1", "node2"];
+    let before = survivors.map(|h| demo.invocation(h, "mariadb"));
     let begun = Instant::now();
     let refused = demo.run(&["apply", "--yes", "--json"]).expect(1);
     let took = begun.elapsed();
     let report = refused.json();
     // The writer restarts last, so the other member's step is the one refused.
     let run = |host: &str| &report["outcomes"][format!("galera/{host}/run")];
-    let first = left.into_iter().find(|h| run(h)["blocked"].is_object()).unwrap_or_else(|| panic!("{report:#}"));
+    let first = survivors.into_iter().find(|h| run(h)["blocked"].is_object()).unwrap_or_else(|| panic!("{report:#}"));
     let blocked = &run(first)["blocked"];
     assert_eq!(blocked["code"], "guard-refused", "{report:#}");
     assert_eq!((&blocked["args"]["capability"], &blocked["args"]["down"]), (&"database".into(), &"node3".into()));
-    assert!(left.iter().all(|h| run(h)["done"].is_null()), "{report:#}");
+    assert!(survivors.iter().all(|h| run(h)["done"].is_null()), "{report:#}");
     assert!(report["absent"]["node3"].is_object(), "{report:#}");
-    assert_eq!(left.map(|h| demo.invocation(h, "mariadb")), before, "no quorum member was restarted");
+    assert_eq!(survivors.map(|h| demo.invocation(h, "mariadb")), before, "no quorum member was restarted");
     println!("refused in {took:.1?}");
 
     // The files are written, and the plan shows the pending restarts.
     let plan = demo.run(&["plan", "--json"]).expect(3).json();
-    for host in left {
+    for host in survivors {
         let id = format!("galera/{host}/run");
         let step = plan["steps"].as_array().unwrap().iter().find(|s| s["id"] == id.as_str());
         let step = step.unwrap_or_else(|| panic!("{id} is not in {plan:#}"));
         assert_eq!(step["changes"][0]["kind"], "restart", "{step:#}");
     }
-    let words = demo.run(&["apply", "--yes"]).expect(1);
-    let said = words
+    let second_run = demo.run(&["apply", "--yes"]).expect(1);
+    let line = second_run
         .stdout
         .lines()
         .find(|l| l.contains(&format!("galera/{first}/run:")))
-        .unwrap_or_else(|| panic!("{words:?}"));
-    assert!(said.contains("node3") && said.contains(first), "who is down and who would be: {said}");
-    assert_eq!(left.map(|h| demo.invocation(h, "mariadb")), before);
+        .unwrap_or_else(|| panic!("{second_run:?}"));
+    assert!(line.contains("node3") && line.contains(first), "who is down and who would be: {line}");
+    assert_eq!(survivors.map(|h| demo.invocation(h, "mariadb")), before);
 
     demo.lab.start("node3").unwrap();
-    let healthy = Duration::from_secs(90);
-    eventually("everything works again", healthy, || {
+    let timeout = Duration::from_secs(90);
+    eventually("everything works again", timeout, || {
         let status = demo.status().json();
         let capabilities = status["capabilities"].as_array().into_iter().flatten();
         capabilities.into_iter().all(|c| c["state"] == "healthy")
     });
     let status = demo.status().expect(3).json();
-    let owed = |code: &str| status["owed"].as_array().is_some_and(|o| o.iter().any(|n| n["code"] == code));
-    assert!(owed("run-not-ended") && owed("host-older"), "{status:#}");
+    let is_pending = |code: &str| status["owed"].as_array().is_some_and(|o| o.iter().any(|n| n["code"] == code));
+    assert!(is_pending("run-not-ended") && is_pending("host-older"), "{status:#}");
     // The second writer reuses the values of the first, so it needs an empty table.
     demo.sh("node1", "mariadb platform -e 'DROP TABLE written'");
     let (writer, watch) = (Writer::start(demo), Watch::start(demo, 3306));

@@ -1,4 +1,4 @@
-//! The operator's `~/.ssh/config` supplies what the cluster file omits, through real jump hosts.
+//! The operator's `~/.ssh/config` supplies the settings that the cluster file omits. The tests use real jump hosts.
 
 use std::fs;
 use std::process::Command;
@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended};
 
-/// Root can log in but not work, as on cloud images.
+/// Root can log in but cannot run commands, as on cloud images.
 const CLOUD_IMAGE: &str =
     "sed -i 's/^ssh-/command=\"echo Please login as admin; exit 142\" ssh-/' /root/.ssh/authorized_keys";
 const ADD_ADMIN: &str = "useradd -m -p '*' admin && cp -r /root/.ssh /home/admin && chown -R admin /home/admin && \
@@ -20,12 +20,12 @@ impl Operator {
         fs::write(self.0.directory().join(".ssh/config"), text).unwrap();
     }
 
-    fn command(&self, words: &[&str]) -> Ended {
+    fn command(&self, args: &[&str]) -> Ended {
         let mut command = Command::new(&self.0.program);
-        command.args(words).current_dir(self.0.directory()).env("HOME", self.0.directory()).env("LANG", "C");
+        command.args(args).current_dir(self.0.directory()).env("HOME", self.0.directory()).env("LANG", "C");
         let ended =
             Ended::from(command.env("XDG_STATE_HOME", self.0.state()).env_remove("SSH_AUTH_SOCK").output().unwrap());
-        println!("quorate {}: exit {}\n{}{}", words.join(" "), ended.code, ended.stdout, ended.stderr);
+        println!("quorate {}: exit {}\n{}{}", args.join(" "), ended.code, ended.stdout, ended.stderr);
         ended
     }
 
@@ -33,10 +33,10 @@ impl Operator {
         self.command(&["plan", "--accept-new-host-keys"])
     }
 
-    /// Expects a failure, and returns its explanation.
+    /// Expects a failure, and returns the output.
     #[track_caller]
-    fn failure(&self, words: &[&str]) -> String {
-        let ended = self.command(words);
+    fn failure(&self, args: &[&str]) -> String {
+        let ended = self.command(args);
         assert_ne!(ended.code, 0);
         ended.stdout + &ended.stderr
     }
@@ -52,7 +52,7 @@ impl Operator {
         fs::read_to_string(self.0.state().join("quorate/solo").join(name)).unwrap_or_default()
     }
 
-    /// Lines of sshd's log that contain the text.
+    /// Counts the lines of sshd's log that contain the text.
     fn logged(&self, host: &str, text: &str) -> usize {
         self.0
             .sh(host, "journalctl --sync; journalctl -u ssh -o cat")
@@ -64,7 +64,7 @@ impl Operator {
 
 /// node1 is the cluster. node2 and node3 are only jump hosts.
 #[test]
-fn the_cluster_file_comes_first_and_the_ssh_configuration_fills_its_gaps() {
+fn ssh_config_is_a_fallback_for_settings_that_the_cluster_file_omits() {
     let example = model::preset(model::Preset::Single);
     let (start, end) = (example.find("  ssh:").unwrap(), example.find("  networks:").unwrap());
     let operator = Operator(Demo::with("e2e-sshcfg", &[&example[..start], &example[end..]].concat(), 3));
@@ -74,7 +74,7 @@ fn the_cluster_file_comes_first_and_the_ssh_configuration_fills_its_gaps() {
     fs::copy(demo.lab.key_file(), keys.join("id_ed25519")).unwrap();
     demo.sh("node1", ADD_ADMIN);
 
-    // A file that connects is affected neither by a broken configuration nor by one for every host.
+    // If the cluster file's settings connect, neither a broken SSH configuration nor a `Host *` entry has any effect.
     operator.configure("Prot 2222\n");
     operator.command(&["apply", "--yes", "--accept-new-host-keys"]).expect(0);
     let unchanged = operator.plan().expect(0).stdout;
@@ -83,7 +83,7 @@ fn the_cluster_file_comes_first_and_the_ssh_configuration_fills_its_gaps() {
     assert!(operator.login().starts_with(&format!("root {direct}:")));
     assert_eq!(operator.state_file("ssh-routes"), "");
 
-    // Nor is an outage of its host a reason to contact the jump host.
+    // An outage of the host does not trigger a fallback to the jump host either.
     demo.sh("node1", "systemctl stop ssh");
     assert!(operator.failure(&["plan", "--accept-new-host-keys"]).says(msg!("note-ssh-config-skipped")));
     assert_eq!(operator.logged("node2", "Accepted"), 0);
@@ -127,18 +127,18 @@ fn the_cluster_file_comes_first_and_the_ssh_configuration_fills_its_gaps() {
     assert_eq!(pinned, [&format!("{}12", demo.prefix()), "inner.example", &format!("[{}11]:2222", demo.prefix())]);
     demo.sh("node1", "! grep -rE 'inner.example|key of' /var/lib/quorate/state.json /etc/quorate");
 
-    // A jump host with another key gets no login.
+    // No login is attempted on a jump host whose key has changed.
     let logins = operator.logged("node3", "Accepted");
     demo.sh("node3", "rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh");
-    let said = operator.failure(&["plan", "--accept-new-host-keys"]);
-    assert!(said.says(msg!("note-ssh-host-key-changed", location = "inner.example")));
-    assert!(said.says(msg!("note-ssh-config-used", alias = "node1")));
+    let output = operator.failure(&["plan", "--accept-new-host-keys"]);
+    assert!(output.says(msg!("note-ssh-host-key-changed", location = "inner.example")));
+    assert!(output.says(msg!("note-ssh-config-used", alias = "node1")));
     assert_eq!(operator.logged("node3", "Accepted"), logins);
 }
 
 /// The same host key must appear on the new route, so nothing has to be confirmed.
 #[test]
-fn a_known_host_that_moves_its_port_must_keep_its_key() {
+fn the_pinned_host_key_is_enforced_after_an_ssh_port_change() {
     let operator = Operator(Demo::of("e2e-sshport", model::Preset::Single, 1));
     let demo = &operator.0;
     fs::create_dir(demo.directory().join(".ssh")).unwrap();
@@ -146,10 +146,12 @@ fn a_known_host_that_moves_its_port_must_keep_its_key() {
     operator.command(&check).expect(0);
     operator.configure("Host 10.88.0.*\n Port 2222\n");
     demo.sh("node1", "ssh-keygen -qN '' -t ed25519 -f /etc/ssh/other");
-    let listen = |more: &str| {
+    let listen = |extra_config: &str| {
         demo.sh(
             "node1",
-            &format!("printf 'Port 2222\\n{more}' > /etc/ssh/sshd_config.d/00-port.conf && systemctl restart ssh"),
+            &format!(
+                "printf 'Port 2222\\n{extra_config}' > /etc/ssh/sshd_config.d/00-port.conf && systemctl restart ssh"
+            ),
         )
     };
     listen("HostKey /etc/ssh/other\\n");

@@ -67,21 +67,25 @@ fn package_upgrades_and_reboots_are_rolling() {
     assert_eq!(demo.sh("node2", "apt-mark showhold"), "etcd-server\n");
     let done = demo.run(&["upgrade", "--yes"]).expect(0);
     assert!(done.stdout.contains("+newer1"), "{}", done.stdout);
-    let kept = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
-    assert!(!kept["backups"][0]["verified"].is_null() && !kept["snapshots"][0].is_null(), "{kept:#}");
+    let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
+    assert!(!listed["backups"][0]["verified"].is_null() && !listed["snapshots"][0].is_null(), "{listed:#}");
     assert!(!no_backup());
     for host in HOSTS {
         let versions = demo.sh(host, "dpkg-query -W -f '${Version}\\n' etcd-server haproxy");
         assert!(versions.lines().all(|version| version.ends_with("+newer1")), "{versions}");
     }
-    assert_eq!(HOSTS.map(|host| demo.invocation(host, "mariadb")), before, "what has no newer version stays");
+    assert_eq!(
+        HOSTS.map(|host| demo.invocation(host, "mariadb")),
+        before,
+        "MariaDB has no update, so it is not restarted"
+    );
     demo.assert_single_etcd_and_galera();
     assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.says(msg!("note-upgrade-newest")));
 
-    let boot = |host: &str| demo.sh(host, "cut -d' ' -f22 /proc/1/stat");
+    let boot_time = |host: &str| demo.sh(host, "cut -d' ' -f22 /proc/1/stat");
     let hosts = cases(HOSTS, 1);
     for by_upgrade in cases([true, false], 1) {
-        let started = HOSTS.map(boot);
+        let started = HOSTS.map(boot_time);
         let mut rebooting = if by_upgrade {
             hosts.iter().for_each(|host| drop(demo.sh(host, "touch /run/reboot-required")));
             demo.spawn(&["upgrade", "--reboot", "--yes"])
@@ -92,29 +96,30 @@ fn package_upgrades_and_reboots_are_rolling() {
             demo.spawn(&["node", "reboot", &hosts.join(","), "--yes"])
         };
         while rebooting.try_wait().unwrap().is_none() {
-            let away = |address: IpAddr| TcpStream::connect_timeout(&(address, wire::AGENT_PORT).into(), SOON).is_err();
+            let is_down =
+                |address: IpAddr| TcpStream::connect_timeout(&(address, wire::AGENT_PORT).into(), SOON).is_err();
             assert!(
-                demo.lab.hosts().iter().filter(|host| away(host.address.into())).count() < 2,
-                "two are away at once"
+                demo.lab.hosts().iter().filter(|host| is_down(host.address.into())).count() < 2,
+                "two hosts are down at once"
             );
             std::thread::sleep(SOON / 4);
         }
-        let said = Ended::from(rebooting.wait_with_output().unwrap()).expect(0).stdout;
+        let output = Ended::from(rebooting.wait_with_output().unwrap()).expect(0).stdout;
         for host in &hosts {
             let done = if by_upgrade {
                 msg!("note-reboot-done", host = host)
             } else {
                 msg!("note-reboot-done-degraded", host = host)
             };
-            assert!(said.says(done), "{said}");
+            assert!(output.says(done), "{output}");
         }
         for (host, started) in HOSTS.into_iter().zip(started) {
-            assert_eq!(boot(host) != started, hosts.contains(&host), "{host}");
+            assert_eq!(boot_time(host) != started, hosts.contains(&host), "{host}");
         }
     }
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
-    // The writer's read timeout: the only evidence that no connection was left hanging by a reboot.
+    // A gap as long as the writer's read timeout would mean that a reboot left a connection hanging.
     assert!(written.longest_gap < Duration::from_secs(5), "{:?}", written.longest_gap);
     for host in HOSTS {
         written.assert_on(&demo, host);

@@ -51,7 +51,7 @@ fn drop_in(demo: &Demo, unit: &str, setting: &str) {
 }
 
 #[test]
-fn a_configuration_that_does_not_work_stays_on_no_host() {
+fn a_broken_configuration_is_refused_or_rolled_back_on_every_host() {
     let demo = Demo::with("e2e-validate", &format!("{THREE_NODE}{SERVICE}"), HOSTS.len());
     let created = Command::new("sh").args(["-ec", CERTIFICATES]).current_dir(demo.directory()).output().unwrap();
     assert!(created.status.success(), "{created:?}");
@@ -64,8 +64,8 @@ fn a_configuration_that_does_not_work_stays_on_no_host() {
     let (working, state) = (files(), checksums(&demo, "/var/lib/quorate/state.json"));
 
     demo.edit("sha256.pem", "sha1.pem");
-    for words in [&["plan"][..], &["apply", "--yes"]] {
-        let refused = demo.run(words).expect(1).stderr;
+    for args in [&["plan"][..], &["apply", "--yes"]] {
+        let refused = demo.run(args).expect(1).stderr;
         println!("{refused}");
         assert!(["SHA-1", "haproxy", "sha1.pem", "platform.pem"].iter().all(|part| refused.contains(part)));
     }
@@ -152,7 +152,7 @@ fn each_engine_accepts_its_rendered_files_and_rejects_damaged_ones() {
     assert_eq!(demo.sh("node1", &format!("systemctl is-active -q quorate-time && cat {file}")), working);
 }
 
-/// Each file of a cluster once, except those that need a certificate. One unit stands for all.
+/// Each file of a cluster once, except those that need a certificate. Only one systemd unit is included.
 fn self_contained_files(cluster: &model::Cluster) -> Vec<Resource> {
     let (mut files, mut keys) = (Vec::new(), BTreeSet::new());
     for host in &cluster.hosts {

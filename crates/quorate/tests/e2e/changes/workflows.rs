@@ -29,24 +29,24 @@ spec:
 const TOKEN: &str = "only-the-first-operator-has-this";
 const TOKEN_KEY: &str = "services[job].run.secrets[token].passwordFrom";
 
-fn with_token(demo: &Demo, words: &[&str]) -> Ended {
-    demo.command(words).env("JOB_TOKEN", TOKEN).output().unwrap().into()
+fn with_token(demo: &Demo, args: &[&str]) -> Ended {
+    demo.command(args).env("JOB_TOKEN", TOKEN).output().unwrap().into()
 }
 
 /// Runs a command with an empty state directory and without the secret.
-fn as_colleague(demo: &Demo, words: &[&str]) -> Ended {
+fn as_colleague(demo: &Demo, args: &[&str]) -> Ended {
     fs::remove_dir_all(demo.state()).unwrap();
-    demo.run(words)
+    demo.run(args)
 }
 
-/// Asserts that the command fails without changing the file or the cluster state, and says so once.
+/// Asserts that the command fails without changing the file or the cluster state, and reports that once.
 #[track_caller]
-fn refused(demo: &Demo, words: &[&str], code: i32) -> Ended {
+fn refused(demo: &Demo, args: &[&str], code: i32) -> Ended {
     let state = || (fs::read(demo.file()).unwrap(), demo.sh("node1", "sha256sum /var/lib/quorate/state.json"));
     let before = state();
-    let ended = demo.run(words).expect(code);
+    let ended = demo.run(args).expect(code);
     println!("{}{}", ended.stdout, ended.stderr);
-    assert!(state() == before, "{words:?} made a change");
+    assert!(state() == before, "{args:?} made a change");
     let unchanged = msg!("no-changes");
     let first = unchanged.position(&ended.stderr).unwrap();
     assert!(!ended.stderr.split_at(first + 1).1.says(unchanged), "the message is repeated");
@@ -54,7 +54,7 @@ fn refused(demo: &Demo, words: &[&str], code: i32) -> Ended {
 }
 
 #[test]
-fn later_steps_are_checked_before_the_first() {
+fn workflows_check_later_steps_before_making_any_change() {
     let site = SITE.replace("[control]", "[control, storage]") + "  storage: { glusterfs: {} }\n";
     let mut demo = crate::storage::fresh("e2e-workflows", &site, 4);
     let details = with_token(&demo, &["plan", "--details"]).expect(0).stdout;
@@ -70,8 +70,8 @@ fn later_steps_are_checked_before_the_first() {
         ("infinity]", "infinity]\n        packages: [no-such-package]", "service-packages-unknown"),
     ] {
         demo.edit(from, to);
-        for words in [&["check", "--hosts", "--json"][..], &["plan", "--json"]] {
-            assert!(demo.run(words).expect(0).stdout.contains(code), "{words:?}: {code}");
+        for args in [&["check", "--hosts", "--json"][..], &["plan", "--json"]] {
+            assert!(demo.run(args).expect(0).stdout.contains(code), "{args:?}: {code}");
         }
         demo.edit(to, from);
     }
@@ -103,7 +103,7 @@ fn later_steps_are_checked_before_the_first() {
 }
 
 #[test]
-fn the_last_control_host_stays_if_the_final_apply_would_fail() {
+fn the_last_control_host_is_not_removed_if_the_final_apply_would_fail() {
     let lines = SITE.split_inclusive('\n');
     let site: String = lines.filter(|line| !line.contains("node2") && !line.contains("node3")).collect();
     let demo = Demo::of_options(&site, options("e2e-last-control", 2));
@@ -134,7 +134,7 @@ fn the_last_control_host_stays_if_the_final_apply_would_fail() {
 }
 
 #[test]
-fn a_colleague_recovers_without_the_secrets_and_the_engine_image() {
+fn another_operator_recovers_without_the_secrets_and_the_engine_image() {
     let mut demo = Demo::of_options(SITE, Options { bare: true, ..options("e2e-colleague", 4) });
     with_token(&demo, &["apply", "--yes", "--engines", crate::image::image().to_str().unwrap()]).expect(0);
     let snapshot = demo.directory().join("snapshot").display().to_string();

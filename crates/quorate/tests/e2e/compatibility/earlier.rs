@@ -30,8 +30,7 @@ pub fn metrics(demo: &Demo) -> BTreeSet<String> {
     found
 }
 
-/// On a terminal, a restore shows its current stage.
-fn shows_progress(demo: &Demo) {
+fn a_restore_shows_progress_on_a_terminal(demo: &Demo) {
     let line = r#""$quorate" db restore latest "$file" --schema platform --as shown --yes"#;
     let mut terminal = Command::new("script");
     terminal.args(["-qec", &format!("stty cols 160 rows 24; {line}"), "/dev/null"]).stdin(Stdio::null());
@@ -60,7 +59,7 @@ fn json_and_metrics_stay_backward_compatible() {
         assert_json("status", &json("status"));
         assert_json("db-backup", &json("db backup"));
         assert_json("db-backup-list", &json("db backup --list"));
-        // An agent learns of a backup with its next probe.
+        // An agent detects a backup at its next probe.
         let part = format!("{kind} metrics");
         let mut now = BTreeSet::new();
         let begun = std::time::Instant::now();
@@ -77,6 +76,6 @@ fn json_and_metrics_stay_backward_compatible() {
             demo.wait_for_recovery("all is healthy again");
         }
         assert_json("db-restore", &json("db restore latest --schema platform --as again --yes"));
-        shows_progress(&demo);
+        a_restore_shows_progress_on_a_terminal(&demo);
     }
 }

@@ -1,5 +1,5 @@
-//! Clusters, backups, bundles and engine images of released versions are taken over. `scripts/released` builds those
-//! versions; `planner/tests/whole.rs` checks recorded hosts without them.
+//! The current version works with the clusters, backups, bundles and engine images of released versions.
+//! `scripts/released` builds those versions; `planner/tests/refusals.rs` checks recorded hosts without them.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -50,8 +50,8 @@ fn take_over(demo: &mut Demo, current: PathBuf) -> Duration {
     let changes = plan["steps"].as_array().unwrap().iter().flat_map(|step| step["changes"].as_array().unwrap());
     let announced: Vec<_> = changes.filter(|c| c["kind"] == "restart").map(|c| c["key"].as_str().unwrap()).collect();
     for (unit, before) in units.into_iter().zip(before) {
-        let named = announced.iter().any(|key| key.contains(unit));
-        assert!(named || running(demo, unit) == before, "{unit} restarted, and the plan has {announced:?}");
+        let is_announced = announced.iter().any(|key| key.contains(unit));
+        assert!(is_announced || running(demo, unit) == before, "{unit} restarted, and the plan has {announced:?}");
     }
     demo.assert_plan_is_empty();
     writer.write(20, LIMIT);
@@ -67,7 +67,7 @@ fn take_over(demo: &mut Demo, current: PathBuf) -> Duration {
 }
 
 #[test]
-fn databases_of_42bab2f_are_taken_over() {
+fn databases_deployed_by_release_42bab2f_are_upgraded() {
     for example in cases([GALERA, REPLICATION], 1) {
         let mut demo = Demo::of_options(example, untouched("e2e-released", HOSTS.len()));
         let current = deploy(&mut demo, "42bab2f");
@@ -76,12 +76,12 @@ fn databases_of_42bab2f_are_taken_over() {
 }
 
 #[test]
-fn galera_of_5afc82c0_is_upgraded_under_writes() {
+fn galera_of_release_5afc82c0_is_upgraded_under_writes() {
     upgrade_with_history("e2e-released-galera", GALERA);
 }
 
 #[test]
-fn replication_of_5afc82c0_is_upgraded_under_writes() {
+fn replication_of_release_5afc82c0_is_upgraded_under_writes() {
     upgrade_with_history("e2e-released-repl", REPLICATION);
 }
 
@@ -101,7 +101,7 @@ fn upgrade_with_history(lab: &str, example: &str) {
 }
 
 #[test]
-fn galera_storage_and_services_of_dba2f92f_are_taken_over() {
+fn galera_storage_and_services_of_release_dba2f92f_are_upgraded() {
     let filesystems = vec!["/srv/glusterfs=512M".parse().unwrap()];
     let options = Options { filesystems, ..untouched("e2e-released-storage", HOSTS.len()) };
     let mut demo = Demo::of_options(WITH_STORAGE, options);
@@ -117,14 +117,14 @@ fn galera_storage_and_services_of_dba2f92f_are_taken_over() {
     }
     assert_eq!(HOSTS.map(|host| demo.sh(host, "id svc-web")), accounts, "the service must keep its files");
     for command in ["node list", "storage backup --list"] {
-        let words: Vec<_> = command.split(' ').chain(["--json"]).collect();
-        assert_json(&format!("dba2f92f {command}"), &demo.run(&words).expect(0).json());
+        let args: Vec<_> = command.split(' ').chain(["--json"]).collect();
+        assert_json(&format!("dba2f92f {command}"), &demo.run(&args).expect(0).json());
     }
     assert_still_offered("dba2f92f metrics", &metrics(&demo));
 }
 
 #[test]
-fn replication_on_an_engine_image_of_dba2f92f_is_taken_over() {
+fn replication_on_an_engine_image_of_release_dba2f92f_is_upgraded() {
     let mut demo = Demo::of_options(REPLICATION, untouched("e2e-released-image", HOSTS.len()));
     let image = demo.directory().join("engines.img");
     let built = Command::new(released("dba2f92f")).args(["engines", "build", "--output"]).arg(&image).output();
@@ -143,7 +143,7 @@ fn replication_on_an_engine_image_of_dba2f92f_is_taken_over() {
 }
 
 #[test]
-fn a_bootstrap_pair_and_a_bundle_of_dba2f92f_are_taken_over() {
+fn a_bootstrap_pair_and_bundles_of_release_dba2f92f_keep_working() {
     let mut demo = Demo::of_options(crate::bootstrap::EXAMPLE, untouched("e2e-released-pair", HOSTS.len()));
     let current = demo.use_program(released("dba2f92f"));
     demo.create_bundle_sources();

@@ -33,7 +33,7 @@ fn with_backups(demo: Demo) -> Demo {
 }
 
 #[test]
-fn from_an_empty_directory_to_a_healthy_cluster() {
+fn the_console_deploys_a_cluster_from_an_empty_directory() {
     let demo = Demo::fresh("browser-deploy");
     browse(&demo, "deploy.spec");
     demo.assert_both_vips_answer();
@@ -45,11 +45,11 @@ fn the_page_survives_the_loss_of_its_host_and_of_the_quorum() {
 }
 
 #[test]
-fn every_page_is_accessible_while_healthy_and_while_failing() {
+fn every_page_passes_accessibility_checks_while_healthy_and_failing() {
     browse(&with_backups(with_console("browser-pages")), "pages.spec");
 }
 
 #[test]
-fn operations_are_guarded_and_recorded() {
+fn operations_obey_the_quorum_guard_and_are_recorded() {
     browse(&with_backups(Demo::with("browser-operate", REPLICATION, HOSTS.len())), "operate.spec");
 }

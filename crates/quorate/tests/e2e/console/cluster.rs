@@ -84,13 +84,13 @@ impl Client {
         }
     }
 
-    /// Waits for a status that satisfies `holds`, and returns it.
+    /// Waits for a status that satisfies the condition, and returns it.
     #[track_caller]
-    pub fn await_status(&self, address: &str, holds: impl Fn(&Value) -> bool) -> Value {
+    pub fn await_status(&self, address: &str, condition: impl Fn(&Value) -> bool) -> Value {
         let begun = Instant::now();
         loop {
             let (_, live) = self.get(address, "status");
-            if holds(&live) {
+            if condition(&live) {
                 return live;
             }
             assert!(begun.elapsed() < LIMIT, "{address}: {live:#}");
@@ -114,7 +114,7 @@ fn host<'v>(live: &'v Value, name: &str) -> &'v Value {
     &live["cluster"]["hosts"][HOSTS.iter().position(|host| *host == name).unwrap()]
 }
 
-/// Adds the key to a running cluster.
+/// Deploys a cluster, then enables the console and signs in.
 fn with_console(name: &str) -> (Demo, Client) {
     let demo = Demo::deployed(name);
     demo.edit("  endpoints:\n", KEY);
@@ -128,7 +128,7 @@ fn with_console(name: &str) -> (Demo, Client) {
 }
 
 #[test]
-fn every_host_serves_without_privileges_until_the_key_is_removed() {
+fn the_console_runs_unprivileged_on_every_host_until_it_is_disabled() {
     let (demo, client) = with_console("e2e-console-serves");
     let vip = demo.platform_vip();
     demo.assert_converged();
@@ -181,10 +181,10 @@ fn every_host_serves_without_privileges_until_the_key_is_removed() {
 
 /// Writes `STEM.pem` and `STEM.key` for `name`, issued `age_days` ago by a new CA. Returns the root of that CA.
 fn site_certificate(demo: &Demo, stem: &str, name: &str, age_days: i64) -> String {
-    let then = time::OffsetDateTime::now_utc() - time::Duration::days(age_days);
-    let root = pki::new_root("site", then).unwrap();
-    let issuer = pki::new_intermediate("site", &root, then).unwrap();
-    let issued = pki::issue_server(&issuer, name, &[name.to_owned()], then).unwrap();
+    let issued_at = time::OffsetDateTime::now_utc() - time::Duration::days(age_days);
+    let root = pki::new_root("site", issued_at).unwrap();
+    let issuer = pki::new_intermediate("site", &root, issued_at).unwrap();
+    let issued = pki::issue_server(&issuer, name, &[name.to_owned()], issued_at).unwrap();
     std::fs::write(demo.directory().join(format!("{stem}.pem")), &issued.chain).unwrap();
     std::fs::write(demo.directory().join(format!("{stem}.key")), issued.key.expose()).unwrap();
     root.certificate
@@ -255,16 +255,16 @@ fn the_session_survives_the_loss_of_one_and_two_hosts() {
     let killed = Instant::now();
     let live = client.await_status(&vip, |live| host(live, holder)["reachable"] == false);
     println!("the loss of {holder} was shown after {:.2?}", killed.elapsed());
-    // The only evidence that the next holder was already watching.
+    // A longer delay would mean that the new VIP holder was not yet monitoring the cluster.
     assert!(killed.elapsed() < Duration::from_secs(5), "{:?}", killed.elapsed());
     assert_ne!(live["servedBy"], holder);
 
     let (survivor, second) = (address(&demo, others[1]), others[0]);
     demo.lab.kill(second).unwrap();
-    let is_dated =
+    let has_down_since =
         |live: &Value, name: &str| host(live, name)["reachable"] == false && host(live, name)["downSinceMs"].is_i64();
     let live = client.await_status(&survivor, |live| {
-        live["cluster"]["state"] == "down" && is_dated(live, holder) && is_dated(live, second)
+        live["cluster"]["state"] == "down" && has_down_since(live, holder) && has_down_since(live, second)
     });
     assert!(!live["cluster"]["advice"].as_array().unwrap().is_empty(), "{live:#}");
     eventually("the survivor's history has both losses", LIMIT, || {
@@ -279,9 +279,9 @@ fn the_session_survives_the_loss_of_one_and_two_hosts() {
 #[test]
 fn unresponsive_agents_and_maintenance_are_shown() {
     let (demo, client) = with_console("e2e-console-agents");
-    let own = address(&demo, "node3");
+    let node3_address = address(&demo, "node3");
     demo.sh("node3", "systemctl kill -s STOP quorate-agent");
-    for address in [&own, &address(&demo, "node1")] {
+    for address in [&node3_address, &address(&demo, "node1")] {
         let live = client.await_status(address, |live| host(live, "node3")["state"] != "healthy");
         assert_eq!(host(&live, "node3")["reachable"], true, "{live:#}");
         assert!(live["stage"] == "observed" && host(&live, "node1")["reachable"] == true, "{live:#}");
@@ -290,16 +290,16 @@ fn unresponsive_agents_and_maintenance_are_shown() {
     client.await_health_everywhere(&demo);
 
     demo.run(&["maintenance", "enter", "node2", "--yes"]).expect(0);
-    client.await_status(&own, |live| host(live, "node2")["maintenance"] == true);
+    client.await_status(&node3_address, |live| host(live, "node2")["maintenance"] == true);
 
     for name in HOSTS {
         demo.sh(name, "systemctl stop quorate-agent");
     }
-    client.await_status(&own, |live| live["stage"] == "unavailable");
+    client.await_status(&node3_address, |live| live["stage"] == "unavailable");
 }
 
 #[test]
-fn it_follows_rotations_and_upgrades() {
+fn the_console_picks_up_password_rotation_ca_rotation_and_upgrades() {
     let (mut demo, client) = with_console("e2e-console-rotation");
     let (vip, old_password) = (demo.platform_vip(), demo.password(PASSWORD));
     demo.run(&["secret", "rotate", "--account", PASSWORD, "--yes"]).expect(0);
@@ -333,7 +333,7 @@ fn it_follows_rotations_and_upgrades() {
 }
 
 #[test]
-fn a_host_that_missed_a_rotation_is_reported_until_the_next_apply() {
+fn a_host_that_missed_a_password_rotation_is_reported_until_the_next_apply() {
     let (mut demo, _) = with_console("e2e-console-missed");
     let old_password = demo.password(PASSWORD);
     demo.lab.kill("node2").unwrap();

@@ -18,7 +18,7 @@ use crate::support::{Demo, HOSTS};
 const CLOUDPODS: &str = include_str!("../../../../../examples/cloudpods-3.yaml");
 const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
 
-/// Shares the cluster file and the operator's state with the CLI.
+/// Starts a console that shares the cluster file and the operator's state with the CLI.
 fn console_of(demo: &Demo) -> Console {
     let console = Console::start();
     let local = console.file().with_file_name(".local");
@@ -47,7 +47,7 @@ fn has_message(view: &Value, code: &str) -> bool {
 }
 
 #[test]
-fn exactly_the_confirmed_plan_is_deployed_and_handed_over() {
+fn apply_deploys_only_the_confirmed_plan_and_handover_writes_no_file() {
     let demo = Demo::with("e2e-console-deploy", CLOUDPODS, HOSTS.len());
     let console = console_of(&demo);
     let declined = Run::start(&console, json!({ "type": "apply" }));
@@ -59,7 +59,7 @@ fn exactly_the_confirmed_plan_is_deployed_and_handed_over() {
     assert!(demo.apply().expect(1).stderr.says(msg!("note-lock-held")));
     declined.answer(&first_plan, false).expect(204);
     assert_eq!(error_codes(&sample("declined", declined.reaches("cancelled"))), ["console-run-declined", "no-changes"]);
-    // The CLI gets as far as its own question, for which it needs the lock.
+    // The CLI reaches its confirmation prompt, which proves that the lock was released.
     assert!(demo.run(&["apply"]).expect(2).stderr.says(msg!("note-apply-declined")));
 
     let run = Run::start(&console, json!({ "type": "apply" }));
@@ -90,7 +90,7 @@ fn exactly_the_confirmed_plan_is_deployed_and_handed_over() {
 }
 
 #[test]
-fn a_cluster_is_operated_under_the_guard_and_its_history_has_the_commands() {
+fn operations_obey_the_quorum_guard_and_are_recorded_as_cli_commands() {
     let demo = Demo::with("e2e-console-operate", REPLICATION, HOSTS.len());
     let target = "    backup: { to: { directory: { host: node1, path: /srv/backup } } }\n    schemas:\n";
     demo.add_backups("    schemas:\n", target);
@@ -106,12 +106,12 @@ fn a_cluster_is_operated_under_the_guard_and_its_history_has_the_commands() {
     assert!(has_message(&sample("restore", restore.confirm("confirm").reaches("succeeded")), "restore-done"));
     demo.sh(demo.primary(), "test -d /var/lib/mysql/copy");
 
-    let former = demo.primary();
+    let old_primary = demo.primary();
     run(json!({ "type": "switchover" })).reaches("succeeded");
-    assert_ne!(demo.primary(), former);
+    assert_ne!(demo.primary(), old_primary);
     demo.wait_for_recovery("the former primary is a replica");
 
-    run(json!({ "type": "enterMaintenance", "hosts": [former] })).reaches("succeeded");
+    run(json!({ "type": "enterMaintenance", "hosts": [old_primary] })).reaches("succeeded");
     // Earlier runs of this process have changed the cluster, and this one has not.
     let refused =
         sample("failed", run(json!({ "type": "enterMaintenance", "hosts": [demo.primary()] })).reaches("failed"));
@@ -119,10 +119,10 @@ fn a_cluster_is_operated_under_the_guard_and_its_history_has_the_commands() {
         matches!(error_codes(&refused)[..], [code, "no-changes"] if code.starts_with("maintenance-")),
         "{refused:#}"
     );
-    run(json!({ "type": "exitMaintenance", "hosts": [former] })).reaches("succeeded");
+    run(json!({ "type": "exitMaintenance", "hosts": [old_primary] })).reaches("succeeded");
     demo.wait_for_recovery("the host is back in service");
 
-    let drill = run(json!({ "type": "drill", "faults": [format!("stop etcd {former}")], "expectLoss": false }));
+    let drill = run(json!({ "type": "drill", "faults": [format!("stop etcd {old_primary}")], "expectLoss": false }));
     drill.answer(&sample("drill-waiting", drill.asks("confirmDangerous")), true).expect(204);
     let drilled = sample("drill", drill.reaches("succeeded"));
     let trial = &blocks(&drilled, "drill")[0]["trials"][0];

@@ -15,14 +15,15 @@ const UNITS: [&str; 6] = ["etcd", "mariadb", "quorate-agent", "haproxy", "nginx"
 /// The `host key` of each resource that a plan changes, except units that only restart or reload.
 fn planned(plan: &Value) -> BTreeSet<String> {
     let steps = plan["steps"].as_array().unwrap();
-    let of_step = |s: &Value| -> Vec<String> {
+    let step_resources = |s: &Value| -> Vec<String> {
         let host = s["host"].as_str().unwrap();
         let changes = s["changes"].as_array().unwrap();
         // A drifted unit has changed aspects. One that only reloads a changed file has none.
-        let own = |c: &&Value| !c["key"].as_str().unwrap().starts_with("unit:") || c["changes"] != Value::Array(vec![]);
-        changes.iter().filter(own).map(|c| format!("{host} {}", c["key"].as_str().unwrap())).collect()
+        let is_direct_change =
+            |c: &&Value| !c["key"].as_str().unwrap().starts_with("unit:") || c["changes"] != Value::Array(vec![]);
+        changes.iter().filter(is_direct_change).map(|c| format!("{host} {}", c["key"].as_str().unwrap())).collect()
     };
-    steps.iter().flat_map(of_step).collect()
+    steps.iter().flat_map(step_resources).collect()
 }
 
 /// The differences that a plan shows for one resource.
@@ -40,12 +41,12 @@ fn managed(demo: &Demo, host: &str) -> Vec<String> {
 }
 
 /// The resource key of a managed file. The three files of a certificate are one resource.
-fn key_of(path: &str, all: &[String]) -> String {
+fn key_of(path: &str, paths: &[String]) -> String {
     if path == "/usr/local/lib/quorate/quorate" {
         return format!("program:{path}");
     }
     let directory = path.rsplit_once('/').unwrap().0;
-    let key = all.iter().find(|p| p.starts_with(&format!("{directory}/")) && p.ends_with(".key"));
+    let key = paths.iter().find(|p| p.starts_with(&format!("{directory}/")) && p.ends_with(".key"));
     match key {
         Some(key) if path.ends_with(".crt") || path == key => format!("certificate:{}", key.trim_end_matches(".key")),
         _ => format!("file:{path}"),
@@ -73,16 +74,15 @@ fn set<const N: usize>(items: [&str; N]) -> BTreeSet<String> {
 }
 
 #[test]
-fn a_hand_edit_of_anything_managed_is_shown_and_only_that_is_repaired() {
+fn drift_in_any_managed_resource_is_shown_and_only_that_is_reverted() {
     let demo = Demo::deployed("e2e-drift");
-    a_file_change_is_not_drift(&demo);
-    every_file(&demo);
-    every_kind(&demo);
-    each_part_of_a_certificate(&demo);
+    a_cluster_file_change_is_not_drift(&demo);
+    edits_to_all_managed_files_are_reverted(&demo);
+    other_kinds_of_drift_are_reverted(&demo);
+    certificate_drift_is_reverted(&demo);
 }
 
-/// A change to the cluster file is not drift.
-fn a_file_change_is_not_drift(demo: &Demo) {
+fn a_cluster_file_change_is_not_drift(demo: &Demo) {
     demo.edit("[platform.example.com]", "[platform.example.org]");
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
     let changes = plan["steps"].as_array().unwrap().iter().flat_map(|s| s["changes"].as_array().unwrap());
@@ -91,8 +91,7 @@ fn a_file_change_is_not_drift(demo: &Demo) {
     demo.edit("[platform.example.org]", "[platform.example.com]");
 }
 
-/// Every file of every manifest, on every host at once.
-fn every_file(demo: &Demo) {
+fn edits_to_all_managed_files_are_reverted(demo: &Demo) {
     let contents = "cd /; cat /var/lib/quorate/manifest.json | grep -o '\"file:[^\"]*\"' | cut -d: -f2 | tr -d '\"' \
                     | grep -v 'crt$\\|key$' | sort | xargs sha256sum /usr/local/lib/quorate/quorate";
     let before: Vec<_> = HOSTS.iter().map(|h| demo.sh(h, contents)).collect();
@@ -133,7 +132,7 @@ fn every_file(demo: &Demo) {
 }
 
 /// The other kinds of drift, spread over the hosts. Units that need no restart keep running.
-fn every_kind(demo: &Demo) {
+fn other_kinds_of_drift_are_reverted(demo: &Demo) {
     let before = HOSTS.map(|h| fingerprint(demo, h));
     demo.sh("node1", "rm /etc/quorate/pki/host.key; systemctl disable --quiet nginx");
     demo.sh("node1", "mariadb -e \"REVOKE INSERT ON platform.* FROM platform@'%'\"");
@@ -208,7 +207,7 @@ fn every_kind(demo: &Demo) {
 }
 
 /// An edit to any of a certificate's three files is detected, even one that PEM parsers would ignore.
-fn each_part_of_a_certificate(demo: &Demo) {
+fn certificate_drift_is_reverted(demo: &Demo) {
     let edits = [
         ("node1", "rm /etc/quorate/pki/host.crt"),
         ("node2", "echo '# edited by hand' >> /etc/quorate/pki/host.crt"),
@@ -253,7 +252,7 @@ fn everything(demo: &Demo, host: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn destroy_reverts_exactly_what_apply_changed_and_apply_works_again() {
+fn destroy_restores_the_original_hosts_and_apply_works_again() {
     let demo = Demo::untouched("e2e-destroy");
     // Preexisting configuration files must be restored, with their mode and owner.
     demo.sh(
@@ -275,25 +274,26 @@ fn destroy_reverts_exactly_what_apply_changed_and_apply_works_again() {
         HOSTS.iter().all(|host| demo.sh(host, "ls /run/quorate").contains("galera-hazard.json"))
     });
     let running = HOSTS.map(|h| everything(&demo, h));
-    for words in [&["destroy", "--yes", "another"][..], &["destroy"]] {
-        let refused = demo.run(words).expect(2);
-        assert!(refused.stderr.contains("demo"), "the name to give is said: {}", refused.stderr);
+    for args in [&["destroy", "--yes", "another"][..], &["destroy"]] {
+        let refused = demo.run(args).expect(2);
+        assert!(refused.stderr.contains("demo"), "the error must show the cluster name: {}", refused.stderr);
     }
     assert_eq!(HOSTS.map(|h| everything(&demo, h)), running, "a wrong name changes nothing");
 
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     for (host, before) in HOSTS.iter().zip(&before) {
         let after = everything(&demo, host);
-        let (gone, left): (Vec<_>, Vec<_>) = (before.difference(&after).collect(), after.difference(before).collect());
-        assert!(gone.is_empty() && left.is_empty(), "{host}: gone {gone:#?}, left {left:#?}");
+        let (missing, leftovers): (Vec<_>, Vec<_>) =
+            (before.difference(&after).collect(), after.difference(before).collect());
+        assert!(missing.is_empty() && leftovers.is_empty(), "{host}: gone {missing:#?}, left {leftovers:#?}");
         assert_eq!(demo.sh(host, "ls /var/lib/mysql | grep -c platform").trim(), "1", "the data are kept");
     }
     // `destroy` is idempotent.
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     // Run without a terminal, so that the forgotten host keys cannot be confirmed.
-    let mut asked = std::process::Command::new(env!("CARGO_BIN_EXE_quorate"));
-    asked.arg("status").arg(demo.file()).env("XDG_STATE_HOME", demo.state()).env("LANG", "C");
-    let status: Ended = asked.stdin(std::process::Stdio::null()).output().unwrap().into();
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_quorate"));
+    command.arg("status").arg(demo.file()).env("XDG_STATE_HOME", demo.state()).env("LANG", "C");
+    let status: Ended = command.stdin(std::process::Stdio::null()).output().unwrap().into();
     assert!(status.stderr.says(msg!("note-cluster-taken-back", cluster = "demo")), "{}", status.stderr);
 
     demo.apply().expect(0);

@@ -25,7 +25,7 @@ pub fn harden(demo: &Demo) {
     }
 }
 
-/// Any finding that blames a firewall for an unreachable endpoint.
+/// Matches any finding that suggests a firewall as the cause of an unreachable endpoint.
 pub fn suspected() -> Expected {
     msg!("note-reach-yields")
         .or(msg!("note-endpoint-unreached"))
@@ -39,13 +39,13 @@ pub fn suspected() -> Expected {
 /// Blocked ports are reported with the commands that open them, and `apply` changes nothing.
 pub fn assert_blocked_ports_reported(demo: &Demo) {
     let found = demo.run(&["check", "--hosts"]).expect(1).stdout;
-    for said in [
+    for expected in [
         msg!("note-preflight-firewall", by = "nftables"),
         "2379, 2380".into(),
         "VRRP".into(),
         "nft 'insert rule inet filter input ip saddr { ".into(),
     ] {
-        assert!(found.says(&said), "{said:?}: {found}");
+        assert!(found.says(&expected), "{expected:?}: {found}");
     }
     let refused = demo.apply().expect(1);
     assert!(refused.stderr.contains("nft 'insert rule inet filter input"), "{refused:?}");
@@ -65,17 +65,17 @@ pub fn stays_open(demo: &Demo) {
         assert!(rules.contains("policy drop") && rules.contains("tcp dport 22 accept"), "{host}: {rules}");
     }
     demo.sh("node2", "nft insert rule inet filter input tcp dport 2380 ct state new drop");
-    let shut = demo.run(&["status"]).expect(3).stdout;
-    assert!(shut.says(msg!("note-firewall-refuses", by = "nftables", what = "2380*").on("node2")), "{shut}");
+    let degraded = demo.run(&["status"]).expect(3).stdout;
+    assert!(degraded.says(msg!("note-firewall-refuses", by = "nftables", what = "2380*").on("node2")), "{degraded}");
     demo.sh("node2", "systemctl reload nftables");
     demo.status().expect(0);
 
     // Block the clients, but not the hosts.
     let hosts = HOSTS.map(|host| demo.lab.host(host).unwrap().address.to_string()).join(", ");
-    let shut_out = format!(
+    let block_clients = format!(
         "nft 'insert rule inet filter input iif != lo tcp dport {{ 80, 3306 }} ip saddr != {{ {hosts} }} drop'"
     );
-    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, &shut_out)));
+    HOSTS.into_iter().for_each(|host| drop(demo.sh(host, &block_clients)));
     let lost = demo.run(&["status"]).expect(4).stdout;
     assert!(
         lost.says(msg!("note-endpoint-hosts-only", endpoint = "platform"))
@@ -86,7 +86,7 @@ pub fn stays_open(demo: &Demo) {
     let mut host = "";
     for line in lost.lines().map(str::trim) {
         match HOSTS.into_iter().find(|host| line.says(msg!("commands-for", host = host))) {
-            Some(named) => host = named,
+            Some(next_host) => host = next_host,
             None if line.starts_with("nft '") => drop(demo.sh(host, line)),
             None => {}
         }

@@ -9,7 +9,7 @@ use crate::support::{Demo, HOSTS, untouched};
 const FOREIGN: [&str; 2] = ["node2", "node3"];
 const OTHER: &str = if cfg!(target_arch = "aarch64") { "x86_64" } else { "aarch64" };
 
-/// That is enough to imitate a host on which nothing may run.
+/// Fakes the output of `uname -m`. That is enough, because the tests expect no binary to run on this host.
 fn report_architecture(demo: &Demo, host: &str, architecture: &str) {
     let script = format!(r#"[ "$1" = -m ] && echo {architecture} || exec /usr/bin/uname "$@""#);
     demo.sh(
@@ -34,30 +34,33 @@ fn install_other_release(demo: &Demo) {
 }
 
 #[track_caller]
-fn assert_refused(demo: &Demo, words: &[&str], reason: &Expected) {
-    let ended = demo.run(words).expect(1);
-    let said = format!("{}{}", ended.stdout, ended.stderr);
-    assert!(said.says(msg!("note-ssh-host-binary", architecture = OTHER).on(FOREIGN.join(", "))), "{words:?}: {said}");
-    assert!(said.says(reason), "{words:?}: {said}");
-    assert_eq!(said.matches("make host-binaries").count(), 1, "{words:?}: {said}");
+fn assert_refused(demo: &Demo, args: &[&str], reason: &Expected) {
+    let ended = demo.run(args).expect(1);
+    let output = format!("{}{}", ended.stdout, ended.stderr);
+    assert!(
+        output.says(msg!("note-ssh-host-binary", architecture = OTHER).on(FOREIGN.join(", "))),
+        "{args:?}: {output}"
+    );
+    assert!(output.says(reason), "{args:?}: {output}");
+    assert_eq!(output.matches("make host-binaries").count(), 1, "{args:?}: {output}");
 }
 
 #[test]
 fn a_missing_or_mismatched_host_binary_stops_every_command_before_any_change() {
     let demo = Demo::of_options(model::preset(model::Preset::ThreeNode), untouched("e2e-host-binaries", 4));
     let missing = msg!("note-ssh-host-binary-missing");
-    let disguise = || FOREIGN.iter().for_each(|host| report_architecture(&demo, host, OTHER));
+    let fake_all = || FOREIGN.iter().for_each(|host| report_architecture(&demo, host, OTHER));
 
-    disguise();
-    for words in [&["check", "--hosts"][..], &["plan"], &["apply", "--yes"]] {
-        assert_refused(&demo, words, &missing);
+    fake_all();
+    for args in [&["check", "--hosts"][..], &["plan"], &["apply", "--yes"]] {
+        assert_refused(&demo, args, &missing);
     }
     install_other_release(&demo);
     let mismatched = msg!("note-ssh-host-binary-release", found = "0.0.1+old");
     assert_refused(&demo, &["apply", "--yes"], &mismatched);
     report_architecture(&demo, "node3", "loongarch64");
-    let said = demo.apply().expect(1).stderr;
-    assert!(said.says(msg!("note-ssh-architecture", remote = "loongarch64").on("node3")), "{said}");
+    let stderr = demo.apply().expect(1).stderr;
+    assert!(stderr.says(msg!("note-ssh-architecture", remote = "loongarch64").on("node3")), "{stderr}");
     for host in FOREIGN {
         demo.sh(host, "test ! -e /var/lib/quorate");
     }
@@ -67,23 +70,23 @@ fn a_missing_or_mismatched_host_binary_stops_every_command_before_any_change() {
     demo.apply().expect(0);
 
     // Another operator lacks the binary for a running cluster: its hosts are neither unreachable nor lost.
-    disguise();
+    fake_all();
     let states = || HOSTS.map(|host| demo.sh(host, "sha256sum /var/lib/quorate/state.json"));
     let (before, file) = (states(), fs::read_to_string(demo.file()).unwrap());
-    for words in [&["status"][..], &["apply", "--yes"], &["destroy", "--yes", demo.cluster().name.as_str()]] {
-        assert_refused(&demo, words, &mismatched);
+    for args in [&["status"][..], &["apply", "--yes"], &["destroy", "--yes", demo.cluster().name.as_str()]] {
+        assert_refused(&demo, args, &mismatched);
     }
     restore_architecture(&demo, "node2");
     let successor = format!("node4={}", demo.address("node4"));
-    let said = demo.run(&["node", "replace", "--lost", "--yes", "node3", &successor]).expect(1).stderr;
-    assert!(said.says(msg!("note-ssh-host-binary").on("node3")), "{said}");
+    let stderr = demo.run(&["node", "replace", "--lost", "--yes", "node3", &successor]).expect(1).stderr;
+    assert!(stderr.says(msg!("note-ssh-host-binary").on("node3")), "{stderr}");
     assert_eq!((states(), fs::read_to_string(demo.file()).unwrap()), (before, file));
     restore_architecture(&demo, "node3");
     demo.assert_converged();
 }
 
 #[test]
-fn an_arm_operator_and_an_x86_operator_agree_on_a_cluster() {
+fn aarch64_and_x86_64_clis_produce_the_same_deployment() {
     let binary =
         |name| fs::canonicalize(std::env::var_os(name).expect("run: make test SUITE=emulated-aarch64")).unwrap();
     let (x86, arm) = (binary("QUORATE_RELEASE"), binary("QUORATE_RELEASE_AARCH64"));
@@ -95,8 +98,8 @@ fn an_arm_operator_and_an_x86_operator_agree_on_a_cluster() {
     fs::set_permissions(&launcher, fs::Permissions::from_mode(0o755)).unwrap();
     demo.use_program(launcher);
 
-    let said = demo.apply().expect(1).stderr;
-    assert!(said.says(msg!("note-ssh-host-binary", architecture = "x86_64").on("node1")), "{said}");
+    let stderr = demo.apply().expect(1).stderr;
+    assert!(stderr.says(msg!("note-ssh-host-binary", architecture = "x86_64").on("node1")), "{stderr}");
     fs::copy(&x86, demo.host_binaries().join("quorate-linux-x86_64")).unwrap();
     demo.apply().expect(0);
     demo.assert_plan_is_empty();

@@ -41,20 +41,23 @@ const DECLARED: &str = "    accounts:
 /// On every member, the schema has its character set and the account has exactly its privileges.
 fn assert_declared(demo: &Demo) {
     for host in HOSTS {
-        let ask = |query: &str| demo.sh(host, &format!("mariadb -NBe \"{query}\""));
-        let made = ask(
+        let sql = |query: &str| demo.sh(host, &format!("mariadb -NBe \"{query}\""));
+        let charset = sql(
             "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata WHERE schema_name = 'cattle'",
         );
-        assert_eq!(made.trim(), "utf8mb3\tutf8mb3_general_ci", "{host}");
-        let grants = ask("SHOW GRANTS FOR scale_monusr").replace('`', "");
-        let of = |on: &str| {
+        assert_eq!(charset.trim(), "utf8mb3\tutf8mb3_general_ci", "{host}");
+        let grants = sql("SHOW GRANTS FOR scale_monusr").replace('`', "");
+        let grant_on = |object: &str| {
             let line =
-                grants.lines().find(|l| l.contains(&format!(" ON {on} TO "))).unwrap_or_else(|| panic!("{grants}"));
+                grants.lines().find(|l| l.contains(&format!(" ON {object} TO "))).unwrap_or_else(|| panic!("{grants}"));
             line.split(" ON ").next().unwrap().to_owned()
         };
-        assert_eq!(of("*.*"), "GRANT SHOW DATABASES, REPLICATION SLAVE, BINLOG MONITOR", "{host}");
-        assert_eq!((of("mysql.user"), of("cattle.*")), ("GRANT SELECT".to_owned(), "GRANT SELECT, INSERT".to_owned()));
-        assert_eq!(of("cattle.not_yet"), "GRANT UPDATE", "{host}");
+        assert_eq!(grant_on("*.*"), "GRANT SHOW DATABASES, REPLICATION SLAVE, BINLOG MONITOR", "{host}");
+        assert_eq!(
+            (grant_on("mysql.user"), grant_on("cattle.*")),
+            ("GRANT SELECT".to_owned(), "GRANT SELECT, INSERT".to_owned())
+        );
+        assert_eq!(grant_on("cattle.not_yet"), "GRANT UPDATE", "{host}");
         assert_eq!(grants.lines().count(), 4, "{grants}");
     }
     assert_eq!(demo.password("scale_monusr").len(), 32);
@@ -151,8 +154,8 @@ fn a_table_is_restored(demo: &Demo) {
     };
     sql("CREATE TABLE orders (id INT PRIMARY KEY)");
     sql("INSERT INTO orders VALUES (1)");
-    let made = demo.run(&["db", "backup", "--json"]).expect(0).json();
-    assert!(made["backup"]["record"]["gtid"].as_str().is_some_and(|gtid| !gtid.is_empty()), "{made}");
+    let created = demo.run(&["db", "backup", "--json"]).expect(0).json();
+    assert!(created["backup"]["record"]["gtid"].as_str().is_some_and(|gtid| !gtid.is_empty()), "{created}");
     sql("INSERT INTO orders VALUES (2)");
     let before = timestamp_between_writes(demo);
     sql("DROP TABLE orders");

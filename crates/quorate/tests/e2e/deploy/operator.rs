@@ -12,7 +12,7 @@ const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const LIMIT: Duration = Duration::from_secs(60);
 
 impl Demo {
-    /// The primary, the synchronous host and the third one.
+    /// The primary, the synchronous replica and the asynchronous replica.
     pub fn roles(&self) -> (String, String, String) {
         let (primary, sync) = self.pair();
         let third = HOSTS.into_iter().find(|h| *h != primary && *h != sync).unwrap();
@@ -56,13 +56,13 @@ fn manual_operations_lose_no_write_and_leak_no_secret() {
     let witness = Witness::start(&demo, &demo.addresses());
 
     switchovers(&demo);
-    a_broken_replica(&mut demo);
-    backups(&demo);
+    a_broken_replica_is_never_promoted(&mut demo);
+    back_up_and_restore(&demo);
 
     demo.wait_for_recovery("the database is whole in the end");
-    let testimony = witness.stop(&demo, &HOSTS);
-    println!("{:?}", testimony.acknowledged());
-    testimony.assert_consistent();
+    let observations = witness.stop(&demo, &HOSTS);
+    println!("{:?}", observations.acknowledged());
+    observations.assert_consistent();
     let watched = watch.stop();
     for seen in ["mariabackup", "mbstream", "--relay-log=relay", "--init-rpl-role", "helper"] {
         assert!(watched.saw(seen), "{seen} was not seen, so the watch proves nothing");
@@ -82,14 +82,14 @@ fn switchovers(demo: &Demo) {
     demo.run(&["db", "switchover", "--to", &third]).expect(0);
     assert_eq!(demo.pair().0, third);
     assert_ne!(primary, third);
-    for (words, said) in [
+    for (args, expected) in [
         (&["switchover", "--to", &third][..], msg!("note-db-already-primary")),
         (&["switchover", "--to", "node9"], msg!("note-db-no-such-host")),
         (&["reinit", &third, "--yes"], msg!("note-db-reinit-primary")),
         (&["failover", "--force", "--yes"], msg!("note-db-has-primary")),
     ] {
-        let ended = demo.run(&[&["db"], words].concat()).expect(1);
-        assert!(ended.stderr.says(said), "{words:?}: {}", ended.stderr);
+        let ended = demo.run(&[&["db"], args].concat()).expect(1);
+        assert!(ended.stderr.says(expected), "{args:?}: {}", ended.stderr);
     }
     let ended = demo.run(&["db", "failover"]).expect(2);
     assert!(ended.stderr.contains("--force"), "{}", ended.stderr);
@@ -97,7 +97,7 @@ fn switchovers(demo: &Demo) {
 
 /// A replica that has stopped applying is not synchronous, holds no virtual IP and is never promoted. `db reinit`
 /// repairs it.
-fn a_broken_replica(demo: &mut Demo) {
+fn a_broken_replica_is_never_promoted(demo: &mut Demo) {
     let (primary, broken, _) = demo.roles();
     // A local row makes the same row from the primary fail to apply.
     demo.sh(&primary, "mariadb platform -e 'CREATE TABLE odd (id INT PRIMARY KEY)'");
@@ -109,13 +109,13 @@ fn a_broken_replica(demo: &mut Demo) {
     eventually("another host is synchronous", LIMIT, || demo.pair().1 != broken);
 
     demo.lab.kill(&primary).unwrap();
-    let left: Vec<_> = HOSTS.into_iter().filter(|h| *h != primary).collect();
-    let heir = left.iter().find(|h| **h != broken).copied().unwrap();
+    let survivors: Vec<_> = HOSTS.into_iter().filter(|h| *h != primary).collect();
+    let new_primary = survivors.iter().find(|h| **h != broken).copied().unwrap();
     let vip = demo.database_vip();
     eventually("the one that applies is promoted", LIMIT, || {
-        let holders = demo.holders(&left, &vip);
+        let holders = demo.holders(&survivors, &vip);
         assert!(!holders.contains(&broken.as_str()), "{broken} holds the address");
-        holders == [heir] && demo.db_status()["primary"] == heir
+        holders == [new_primary] && demo.db_status()["primary"] == new_primary
     });
     demo.lab.start(&primary).unwrap();
     eventually("the old primary follows", LIMIT, || {
@@ -129,29 +129,29 @@ fn a_broken_replica(demo: &mut Demo) {
 }
 
 /// Backs up on a replica, then restores under a new name and in place.
-fn backups(demo: &Demo) {
+fn back_up_and_restore(demo: &Demo) {
     let primary = demo.pair().0;
     let sql = |statement: &str| demo.sh(&primary, &format!("mariadb -NBe \"{statement}\""));
     sql("CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY); INSERT INTO shop.orders VALUES (1), (2)");
-    let made = demo.run(&["db", "backup", "--json"]).expect(0).json();
-    assert!(made["backup"]["verified"].is_object(), "{made}");
+    let created = demo.run(&["db", "backup", "--json"]).expect(0).json();
+    assert!(created["backup"]["verified"].is_object(), "{created}");
     sql("INSERT INTO shop.orders VALUES (3)");
     std::thread::sleep(Duration::from_millis(1100));
-    let moment = demo.sh("node1", "date -u '+%F %T'").trim().to_owned();
+    let recovery_time = demo.sh("node1", "date -u '+%F %T'").trim().to_owned();
     std::thread::sleep(Duration::from_millis(1100));
     sql("DELETE FROM shop.orders");
-    let load = ["db", "restore", "latest", "--until", &moment, "--schema", "shop", "--yes"];
-    let beside = [&load[..], &["--as", "rescued"]].concat();
+    let load = ["db", "restore", "latest", "--until", &recovery_time, "--schema", "shop", "--yes"];
+    let load_as_copy = [&load[..], &["--as", "rescued"]].concat();
     // Only node3 can read the backups, so it becomes the primary for the load.
-    demo.run(&beside).expect(0);
-    assert_eq!(demo.pair().0, primary, "the lead is back");
+    demo.run(&load_as_copy).expect(0);
+    assert_eq!(demo.pair().0, primary, "the primary moved back");
     let epoch = || demo.db_status()["record"]["epoch"].as_u64().unwrap();
     let before = epoch();
     let occupied = demo.run(&load).expect(1);
     assert!(occupied.stderr.contains("--replace"), "{}", occupied.stderr);
     let missing = ["db", "restore", "latest", "--table", "shop.order", "--yes"];
     demo.run(&missing).expect(1);
-    assert_eq!((demo.pair().0, epoch()), (primary.clone(), before), "what is refused moves no lead");
+    assert_eq!((demo.pair().0, epoch()), (primary.clone(), before), "a refused restore causes no switchover");
     demo.run(&[&load[..], &["--replace"]].concat()).expect(0);
     for host in HOSTS {
         let rows = |schema: &str| {

@@ -29,13 +29,13 @@ fn missing_packages_are_installed_without_starting_their_services() {
     }
     demo.install("node3", &["needrestart"]);
     demo.sh("node3", OUTDATED);
-    let theirs = demo.invocation("node3", "theirs");
+    let foreign_invocation = demo.invocation("node3", "theirs");
     // No source has the package.
     demo.sh("node2", "mv /etc/apt/sources.list /root/");
     let ended = demo.run(&["apply", "--yes"]);
     assert_ne!(ended.code, 0);
-    let said = format!("{}{}", ended.stdout, ended.stderr);
-    assert!(said.contains("node2") && said.says(msg!("note-package-failed")), "{said}");
+    let output = format!("{}{}", ended.stdout, ended.stderr);
+    assert!(output.contains("node2") && output.says(msg!("note-package-failed")), "{output}");
     demo.sh("node2", "mv /root/sources.list /etc/apt/");
 
     demo.apply().expect(0);
@@ -47,9 +47,13 @@ fn missing_packages_are_installed_without_starting_their_services() {
         let enabled = demo.sh(host, "systemctl is-enabled etcd mariadb haproxy keepalived nginx");
         assert_eq!(enabled, "enabled\n".repeat(5), "{host}");
     }
-    assert_eq!(demo.invocation("node3", "theirs"), theirs, "needrestart was let loose");
+    assert_eq!(demo.invocation("node3", "theirs"), foreign_invocation, "needrestart restarted an unmanaged service");
     demo.sh("node3", "DEBIAN_FRONTEND=noninteractive apt-get install --yes --reinstall nginx-light");
-    assert_ne!(demo.invocation("node3", "theirs"), theirs, "it restarts after anybody else's installation");
+    assert_ne!(
+        demo.invocation("node3", "theirs"),
+        foreign_invocation,
+        "needrestart still works for other installations"
+    );
 }
 
 /// Installs the RPM into an empty root, which also shows that it has no dependencies.
@@ -66,13 +70,13 @@ fn assert_rpm_installs(package: &std::path::Path) {
 
 /// A machine with only the package, without Rust or the source tree, deploys another host.
 #[test]
-fn the_package_has_all_that_an_operator_needs() {
+fn the_deb_package_alone_suffices_to_deploy_a_cluster() {
     let demo = Demo::of_options(model::preset(model::Preset::Single), crate::support::untouched("e2e-package", 2));
-    let made = demo.directory().join("package");
+    let package_directory = demo.directory().join("package");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/package");
-    let packed = Command::new(script).arg(env!("CARGO_BIN_EXE_quorate")).arg(&made).output().unwrap();
+    let packed = Command::new(script).arg(env!("CARGO_BIN_EXE_quorate")).arg(&package_directory).output().unwrap();
     assert!(packed.status.success(), "{}", String::from_utf8_lossy(&packed.stderr));
-    let files: Vec<_> = std::fs::read_dir(&made).unwrap().flatten().map(|e| e.path()).collect();
+    let files: Vec<_> = std::fs::read_dir(&package_directory).unwrap().flatten().map(|e| e.path()).collect();
     let package = files.iter().find(|f| f.extension().is_some_and(|e| e == "deb")).unwrap();
     assert_rpm_installs(files.iter().find(|f| f.extension().is_some_and(|e| e == "rpm")).unwrap());
 
@@ -89,8 +93,8 @@ fn the_package_has_all_that_an_operator_needs() {
     let name = |path: &std::path::Path| path.file_name().unwrap().to_str().unwrap().to_owned();
     demo.sh("node2", &format!("dpkg --install /root/{}", name(package)));
     demo.sh("node2", &format!("sed -i 's,keyFile:.*,keyFile: /root/{},' /root/cluster.yaml", name(&key)));
-    let said = demo.sh("node2", "quorate apply --yes --accept-new-host-keys /root/cluster.yaml 2>&1");
-    assert!(demo.unresponsive_endpoints(&demo.cluster()).is_empty(), "{said}");
+    let output = demo.sh("node2", "quorate apply --yes --accept-new-host-keys /root/cluster.yaml 2>&1");
+    assert!(demo.unresponsive_endpoints(&demo.cluster()).is_empty(), "{output}");
     demo.sh("node2", "quorate survive /usr/share/quorate/examples/three-node.yaml");
     // Like many minimal systems, lab hosts do not install documentation.
     let files = demo.sh("node2", "dpkg --listfiles quorate");

@@ -31,13 +31,13 @@ impl Watch {
         let stop = StopSignal::default();
         let flag = stop.flag();
         let thread = std::thread::spawn(move || {
-            let mut watched = Watched::default();
+            let mut samples = Watched::default();
             let mut last: HashMap<String, Vec<u8>> = HashMap::new();
             while !flag.load(Ordering::Relaxed) {
-                watched.round(&mut last);
+                samples.round(&mut last);
                 std::thread::sleep(Duration::from_millis(2));
             }
-            watched
+            samples
         });
         Self { stop, thread }
     }
@@ -125,7 +125,7 @@ fn files(directory: &Path) -> Vec<(std::path::PathBuf, Vec<u8>)> {
 }
 
 #[test]
-fn no_secret_is_where_others_can_read_it() {
+fn secrets_are_not_exposed_in_processes_logs_or_readable_files() {
     let demo = Demo::untouched("e2e-secrets");
     // An account that logs in with a password and needs it again for sudo.
     let from = format!("passwordFrom: {{ file: {} }}", demo.lab.password_file().display());
@@ -136,40 +136,40 @@ fn no_secret_is_where_others_can_read_it() {
         demo.sh(host, "touch /root/before");
     }
     let saved = demo.directory().join("plan.json");
-    let mut said = Vec::new();
-    let mut run = |words: &[&str]| {
-        let ended = demo.run(words).expect(0);
-        said.push(format!("{words:?}: {}{}", ended.stdout, ended.stderr));
+    let mut outputs = Vec::new();
+    let mut run = |args: &[&str]| {
+        let result = demo.run(args).expect(0);
+        outputs.push(format!("{args:?}: {}{}", result.stdout, result.stderr));
     };
 
     let watch = Watch::start();
     run(&["plan", "-o", saved.to_str().unwrap()]);
     run(&["apply", "--yes"]);
-    full_copy(&demo);
+    force_state_transfer(&demo);
     demo.sh("node2", "rm /etc/quorate/etcd/member.key; echo '# a' >> /etc/quorate/agent.json");
     demo.sh("node2", "mariadb -e \"SET PASSWORD FOR platform@'%' = PASSWORD('another')\"");
     run(&["plan"]);
     run(&["plan", "--json", "-o", demo.directory().join("drift.json").to_str().unwrap()]);
     run(&["apply", "--yes", "--json"]);
     run(&["status"]);
-    let watched = watch.stop();
+    let samples = watch.stop();
 
     // Sanity check: the watch sees helpers, engines and state transfer scripts.
     for seen in ["helper", "/etc/quorate/agent.json", "mariadbd", "wsrep_sst_mariabackup", "sudo", "systemctl"] {
-        assert!(watched.saw(seen), "{seen} was not among {} texts", watched.texts.len());
+        assert!(samples.saw(seen), "{seen} was not among {} texts", samples.texts.len());
     }
-    println!("{} different command lines and environments in {} rounds", watched.texts.len(), watched.rounds);
+    println!("{} different command lines and environments in {} rounds", samples.texts.len(), samples.rounds);
     let secrets = secrets(&demo);
-    for (what, secret) in &secrets {
-        assert!(!watched.saw(secret), "{what} was on a command line or in an environment");
-        assert!(!said.iter().any(|s| s.contains(secret)), "{what} was printed");
+    for (description, secret) in &secrets {
+        assert!(!samples.saw(secret), "{description} was on a command line or in an environment");
+        assert!(!outputs.iter().any(|s| s.contains(secret)), "{description} was printed");
     }
-    operators_files(&demo, &secrets);
-    hosts_files(&demo, &secrets);
+    assert_no_secrets_in_operator_files(&demo, &secrets);
+    assert_no_secrets_in_host_files(&demo, &secrets);
 }
 
 /// Deletes a member's saved position, so that it rejoins by a full state transfer.
-fn full_copy(demo: &Demo) {
+fn force_state_transfer(demo: &Demo) {
     let drop = "systemctl stop mariadb; rm -f /var/lib/mysql/grastate.dat /var/lib/mysql/galera.cache /var/lib/mysql/gvwstate.dat";
     demo.sh("node3", drop);
     demo.run(&["apply", "--yes"]).expect(0);
@@ -182,15 +182,15 @@ fn full_copy(demo: &Demo) {
 }
 
 /// Searches the operator's directories. Only the root key's own file may contain a secret.
-fn operators_files(demo: &Demo, secrets: &BTreeMap<String, String>) {
+fn assert_no_secrets_in_operator_files(demo: &Demo, secrets: &BTreeMap<String, String>) {
     let all = files(demo.directory());
     for name in ["plan.json", "drift.json", "journal.jsonl", "report.json"] {
         assert!(all.iter().any(|(p, _)| p.ends_with(name)), "{name} is among what is searched");
     }
     for (path, content) in &all {
         let key = path.ends_with("root-ca.key");
-        for (what, secret) in secrets.iter().filter(|(w, _)| !(key && *w == "the root's key")) {
-            assert!(!contains(content, secret), "{what} is in {}", path.display());
+        for (description, secret) in secrets.iter().filter(|(w, _)| !(key && *w == "the root's key")) {
+            assert!(!contains(content, secret), "{description} is in {}", path.display());
         }
     }
     // The pinned host keys and their lock file are public.
@@ -201,7 +201,7 @@ fn operators_files(demo: &Demo, secrets: &BTreeMap<String, String>) {
     }
 }
 
-fn hosts_files(demo: &Demo, secrets: &BTreeMap<String, String>) {
+fn assert_no_secrets_in_host_files(demo: &Demo, secrets: &BTreeMap<String, String>) {
     let patterns: String = secrets.values().map(|s| format!("{s}\n")).collect();
     for host in HOSTS {
         demo.lab.exec_with_stdin(host, &["sh", "-c", "umask 077; cat > /root/patterns"], patterns.as_bytes()).unwrap();

@@ -9,7 +9,7 @@ use crate::support::{Demo, HOSTS, eventually};
 const LIMIT: Duration = Duration::from_secs(90);
 const THREE: &str = include_str!("../../../../../examples/three-node.yaml");
 
-/// The source that a host's chrony follows, if the host is not the site's time source itself.
+/// The host's current chrony source, unless the host is the site's time source itself.
 fn time_source(demo: &Demo, host: &str) -> String {
     demo.sh(host, "chronyc -c -n tracking").split(',').nth(1).unwrap().to_owned()
 }
@@ -22,7 +22,7 @@ fn synchronized_hosts(demo: &Demo) -> u64 {
 }
 
 #[test]
-fn a_live_cluster_gets_time_sync_that_survives_its_source() {
+fn time_sync_is_added_to_a_live_cluster_and_survives_the_loss_of_its_source() {
     let demo = Demo::deployed("e2e-time");
     harden(&demo);
     demo.edit(
@@ -50,9 +50,9 @@ fn a_live_cluster_gets_time_sync_that_survives_its_source() {
     eventually("they follow it with the new key", LIMIT, || time_source(&demo, "node3") == address(11));
 
     demo.sh("node1", "systemctl stop quorate-time");
-    let said = demo.run(&["status"]).expect(3).stdout;
-    assert!(said.says(msg!("note-time-silent").on("node1")), "{said}");
-    // Without a restart, they would free-run for hours.
+    let output = demo.run(&["status"]).expect(3).stdout;
+    assert!(output.says(msg!("note-time-silent").on("node1")), "{output}");
+    // Without a restart, their clocks would free-run for hours.
     demo.sh("node2", "systemctl restart quorate-time");
     demo.sh("node3", "systemctl restart quorate-time");
     eventually("the second is the source", LIMIT, || time_source(&demo, "node3") == address(12));

@@ -23,7 +23,7 @@ const CLUSTER: &str = "faults";
 const UNIT: &str = "drilled.service";
 /// The delay until a host undoes a fault. It leaves time to observe the fault on a busy machine.
 const AFTER: Duration = Duration::from_secs(5);
-/// Longer than any wait, so that a recovery shows an explicit undo.
+/// Longer than any wait, so that a recovery proves an explicit undo.
 const LONG: Duration = Duration::from_secs(120);
 /// Slack for a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
@@ -49,10 +49,10 @@ impl Operator {
             bastion: None,
             routing: Default::default(),
         };
-        let known = lab.dir().join(format!("known_hosts-{}", std::process::id()));
-        let trust = Arc::new(Trust::open(known, OnUnknownKey::AcceptNew).unwrap());
-        let program = Program::new(std::fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap());
-        let binaries = ssh::HostBinaries::from(&program);
+        let known_hosts = lab.dir().join(format!("known_hosts-{}", std::process::id()));
+        let trust = Arc::new(Trust::open(known_hosts, OnUnknownKey::AcceptNew).unwrap());
+        let binary = Program::new(std::fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap());
+        let binaries = ssh::HostBinaries::from(&binary);
         let connecting = runner::connection::fleet::connect(vec![target], trust, Limits::default(), &binaries);
         let Connected::Fleet(fleet) = runtime.block_on(connecting) else { panic!("an unknown key") };
         assert!(fleet.absent.is_empty(), "{:?}", fleet.absent);
@@ -86,7 +86,7 @@ impl Operator {
         assert_eq!(self.ask(Request::Undo { id: id.to_owned() }).unwrap(), Reply::Undone);
     }
 
-    /// The codes of the fault residue on the host.
+    /// The note codes of leftover faults on the host.
     fn residue(&self) -> Vec<String> {
         match self.ask(Request::Residue) {
             Ok(Reply::Residue(notes)) => notes.into_iter().map(|n| n.code).collect(),
@@ -101,7 +101,7 @@ impl Operator {
     }
 }
 
-/// Two hosts: node1 has the faults, and node2 observes it.
+/// Two hosts: faults are injected on node1, and node2 observes them.
 struct Scene {
     lab: LabGuard,
 }
@@ -127,9 +127,9 @@ impl Scene {
 
     #[track_caller]
     fn sh(&self, script: &str) -> String {
-        let (code, said) = self.sh_on("node1", script);
-        assert_eq!(code, 0, "{script}: {said}");
-        said
+        let (code, output) = self.sh_on("node1", script);
+        assert_eq!(code, 0, "{script}: {output}");
+        output
     }
 
     fn is_active(&self) -> bool {
@@ -227,7 +227,7 @@ fn every_fault_is_undone_without_its_operator() {
     let scene = Scene::new();
     let unit = || UNIT.to_owned();
     let cut = |from: Vec<IpAddr>, direction, except| Fault::Cut(Cut { from, direction, except_ssh_of: except });
-    let begun = Instant::now();
+    let started = Instant::now();
 
     scene.assert_self_heals("kill", Fault::Kill { unit: unit() }, || !scene.is_active());
     scene.assert_self_heals("freeze", Fault::Freeze { unit: unit() }, || scene.is_active() && !scene.ticks());
@@ -243,10 +243,10 @@ fn every_fault_is_undone_without_its_operator() {
     });
     scene.assert_self_heals("stop", Fault::Stop { unit: unit() }, || !scene.is_active());
     // A service that failed on a full disk is restarted once there is space.
-    let ended = Cell::new(false);
+    let is_unit_stopped = Cell::new(false);
     scene.assert_self_heals("fill", Fault::Fill { directory: "/var/lib/etcd".into() }, || {
         let full = !scene.writable();
-        if !ended.replace(true) {
+        if !is_unit_stopped.replace(true) {
             scene.sh(&format!("systemctl stop {UNIT}"));
         }
         full
@@ -256,21 +256,21 @@ fn every_fault_is_undone_without_its_operator() {
     scene.assert_self_heals("cut-in", cut(vec![scene.address("node2")], Direction::In, None), || {
         scene.accepts_ssh() && !scene.answers_ping()
     });
-    a_cut_keeps_the_operators_ssh(&scene);
-    reset_in_the_middle_of_a_full_disk(&scene);
+    isolation_keeps_only_the_operators_ssh(&scene);
+    a_full_disk_fault_is_undone_after_a_reset(&scene);
     refusals(&scene);
-    residue_is_found(&scene);
-    println!("all faults of hosts: {:?}", begun.elapsed());
+    leftover_faults_are_found_and_undone(&scene);
+    println!("all faults of hosts: {:?}", started.elapsed());
 
     supervisors_heal_the_lab(scene);
 }
 
 /// Only the operator's SSH passes. The host does not answer ARP for its virtual IP.
-fn a_cut_keeps_the_operators_ssh(scene: &Scene) {
+fn isolation_keeps_only_the_operators_ssh(scene: &Scene) {
     let vip = format!("{}100", scene.lab.operator().to_string().trim_end_matches(char::is_numeric));
     scene.sh(&format!("ip address add {vip}/32 dev host0"));
-    let neighbour = |words: &[&str]| {
-        let output = Command::new("ip").args(["neighbour"]).args(words).output().unwrap();
+    let neighbour = |args: &[&str]| {
+        let output = Command::new("ip").args(["neighbour"]).args(args).output().unwrap();
         String::from_utf8(output.stdout).unwrap()
     };
     let answers_for = |address: &str| {
@@ -307,7 +307,7 @@ fn a_cut_keeps_the_operators_ssh(scene: &Scene) {
 }
 
 /// A fault that survives a reset is undone at the next boot.
-fn reset_in_the_middle_of_a_full_disk(scene: &Scene) {
+fn a_full_disk_fault_is_undone_after_a_reset(scene: &Scene) {
     let operator = scene.operator();
     operator.take_lock();
     let fill = Fault::Fill { directory: "/var/lib/etcd".into() };
@@ -357,8 +357,8 @@ fn refusals(scene: &Scene) {
     assert_eq!(operator.residue(), [] as [&str; 0]);
 }
 
-/// Residue is found even without a record, and an undo by ID removes it.
-fn residue_is_found(scene: &Scene) {
+/// Leftover faults are found even without a record, and an undo by ID removes them.
+fn leftover_faults_are_found_and_undone(scene: &Scene) {
     let operator = scene.operator();
     scene.sh("nft add table inet quorate-drill-lost");
     scene.sh("touch /var/lib/etcd/.quorate-drill-lost");

@@ -15,14 +15,14 @@ use crate::support::{Demo, Ended, HOSTS};
 
 impl Demo {
     /// Runs a drill on this lab, with shorter faults than the default.
-    pub fn drill(&self, words: &[&str]) -> Ended {
-        self.drill_for("13", words)
+    pub fn drill(&self, args: &[&str]) -> Ended {
+        self.drill_for("13", args)
     }
 
     /// Runs a drill whose faults last `hold` seconds.
-    pub fn drill_for(&self, hold: &str, words: &[&str]) -> Ended {
+    pub fn drill_for(&self, hold: &str, args: &[&str]) -> Ended {
         let mut all = vec!["drill", "--yes", "--json", "--hold", hold, "--lab", self.lab.name()];
-        all.extend(words);
+        all.extend(args);
         self.run(&all)
     }
 }
@@ -33,33 +33,33 @@ pub fn with_gateway(example: &str) -> String {
     example.replace(" by: platform,", "").replace("  time: {}", "")
 }
 
-/// Kills all hosts, or a sample of `few`, one at a time, and asserts each prediction.
+/// Kills hosts one at a time and asserts each prediction. Outside the full suite, kills only the first `core_count`.
 #[track_caller]
-pub fn lose_one_by_one<'h>(demo: &Demo, hold: &str, hosts: &[&'h str], few: usize) -> (Vec<&'h str>, Value) {
-    let hosts = cases(hosts.iter().copied(), few);
+pub fn lose_one_by_one<'h>(demo: &Demo, hold: &str, hosts: &[&'h str], core_count: usize) -> (Vec<&'h str>, Value) {
+    let hosts = cases(hosts.iter().copied(), core_count);
     let faults: Vec<String> = hosts.iter().map(|h| format!("kill host {h}")).collect();
-    let words = faults.iter().flat_map(|f| ["--fault", f]).chain(["--expect-loss"]).collect::<Vec<_>>();
-    let report = assert_as_predicted(&demo.drill_for(hold, &words), hosts.len());
+    let args = faults.iter().flat_map(|f| ["--fault", f]).chain(["--expect-loss"]).collect::<Vec<_>>();
+    let report = assert_as_predicted(&demo.drill_for(hold, &args), hosts.len());
     (hosts, report)
 }
 
 /// Asserts the number of trials, and that each matched its prediction.
 #[track_caller]
-pub fn assert_as_predicted(ended: &Ended, trials: usize) -> Value {
-    let report = ended.json();
-    let made = report["trials"].as_array().unwrap();
-    for trial in made {
+pub fn assert_as_predicted(result: &Ended, trials: usize) -> Value {
+    let report = result.json();
+    let results = report["trials"].as_array().unwrap();
+    for trial in results {
         let name = &trial["prediction"]["trial"]["name"];
         assert_eq!(trial["outcome"], "passed", "{name}: {:#} {:#}", trial["differences"], trial["observation"]);
         // The hosts probe shared storage. Clients write only if there is etcd or a database.
-        let used = trial["observation"]["capabilities"].as_array().unwrap();
-        let files_alone = matches!(&used[..], [only] if only["capability"] == "storage");
+        let capabilities = trial["observation"]["capabilities"].as_array().unwrap();
+        let is_storage_only = matches!(&capabilities[..], [only] if only["capability"] == "storage");
         assert!(
-            files_alone || trial["observation"]["data"]["acknowledged"].as_u64().unwrap() > 100,
+            is_storage_only || trial["observation"]["data"]["acknowledged"].as_u64().unwrap() > 100,
             "{name}: hardly anything was written"
         );
     }
-    assert_eq!((made.len(), ended.code), (trials, 0), "{}", ended.stderr);
+    assert_eq!((results.len(), result.code), (trials, 0), "{}", result.stderr);
     println!(
         "{:#}",
         report["trials"]
@@ -77,14 +77,14 @@ pub fn prediction_and_observation<'r>(report: &'r Value, trial: &str, capability
     let trials = report["trials"].as_array().unwrap();
     let trial = trials.iter().find(|t| t["prediction"]["trial"]["name"] == trial).unwrap();
     assert!(trial["observation"].is_object(), "not carried through: {}", trial["outcome"]);
-    let of = |list: &'r Value| list.as_array().unwrap().iter().find(|c| c["capability"] == capability).unwrap();
-    let promised = of(&trial["prediction"]["capabilities"])["expected"] == "serves";
-    (promised, of(&trial["observation"]["capabilities"])["observed"].as_str().unwrap())
+    let entry_in = |list: &'r Value| list.as_array().unwrap().iter().find(|c| c["capability"] == capability).unwrap();
+    let is_expected_to_serve = entry_in(&trial["prediction"]["capabilities"])["expected"] == "serves";
+    (is_expected_to_serve, entry_in(&trial["observation"]["capabilities"])["observed"].as_str().unwrap())
 }
 
 /// Three hosts with all roles tolerate the loss of any one. Losing two breaks the quorums.
 #[test]
-fn three_hosts_with_galera() {
+fn predictions_hold_on_three_galera_hosts() {
     let demo = Demo::deployed("e2e-drill-three");
     let report = assert_as_predicted(&demo.drill(&["--hosts-only"]), 3);
     assert_eq!(prediction_and_observation(&report, "kill host node2", "database"), (true, "served"));
@@ -97,28 +97,28 @@ fn three_hosts_with_galera() {
 
     let refused = demo.drill(&["--fault", pair]).expect(2);
     assert!(refused.stderr.contains("--expect-loss"), "{}", refused.stderr);
-    lying_rule(&demo);
-    lying_probe(&demo);
+    a_wrong_rule_is_detected(&demo);
+    a_wrong_probe_is_detected(&demo);
 }
 
-/// A rule that claims that one member of Galera is enough.
-fn lying_rule(demo: &Demo) {
+/// A drill detects a false rule, which claims that one Galera member is enough.
+fn a_wrong_rule_is_detected(demo: &Demo) {
     let cluster = demo.cluster();
     let members = HOSTS.map(|h| Rule::up("galera", &h.into()));
     let rules = [(Capability::Database, Rule::Any(members.into()))];
     let pair = ["node1", "node2"].map(model::HostName::from);
     let trial = Trial::of_hosts(&cluster, &pair, AllowedMethods { lab: true, power: false });
-    let lie = Prediction::new(&cluster, &rules, trial);
-    assert!(!lie.expects_loss(), "it promises that the database serves");
+    let false_prediction = Prediction::new(&cluster, &rules, trial);
+    assert!(!false_prediction.expects_loss(), "it promises that the database serves");
     let file: PathBuf = demo.directory().join("lie.json");
-    std::fs::write(&file, serde_json::to_vec(&[lie]).unwrap()).unwrap();
-    let ended = demo.drill(&["--predictions", file.to_str().unwrap()]).expect(1);
-    let found = ended.json()["trials"][0]["differences"].to_string();
+    std::fs::write(&file, serde_json::to_vec(&[false_prediction]).unwrap()).unwrap();
+    let result = demo.drill(&["--predictions", file.to_str().unwrap()]).expect(1);
+    let found = result.json()["trials"][0]["differences"].to_string();
     assert!(found.contains(r#""capability":"database""#) && found.contains(r#""observed":"lost""#), "{found}");
 }
 
 /// With a probe that always passes, the virtual IP stays on a host whose gateway is down.
-fn lying_probe(demo: &Demo) {
+fn a_wrong_probe_is_detected(demo: &Demo) {
     for host in HOSTS {
         demo.sh(
             host,
@@ -129,8 +129,8 @@ fn lying_probe(demo: &Demo) {
     }
     crate::support::eventually("all is well again", std::time::Duration::from_secs(180), || demo.status().code == 0);
     let holder = demo.holders(&HOSTS, &demo.platform_vip())[0];
-    let ended = demo.drill(&["--fault", &format!("stop gateway {holder}")]).expect(1);
-    let report = ended.json();
+    let result = demo.drill(&["--fault", &format!("stop gateway {holder}")]).expect(1);
+    let report = result.json();
     assert_eq!(
         prediction_and_observation(&report, &format!("stop gateway {holder}"), "ingress"),
         (true, "lost"),
@@ -140,7 +140,7 @@ fn lying_probe(demo: &Demo) {
 
 /// Cloudpods on four hosts (CP-4): any control host may be lost, the database host may not.
 #[test]
-fn cloudpods_on_four_hosts() {
+fn predictions_hold_for_cloudpods_on_four_hosts() {
     let example = include_str!("../../../../../examples/cloudpods-4.yaml");
     let demo = Demo::with("e2e-drill-cp4", &with_gateway(example), 4);
     demo.apply().expect(0);
@@ -153,9 +153,8 @@ fn cloudpods_on_four_hosts() {
     assert_eq!(prediction_and_observation(&report, "kill host node4", "ingress"), (true, "served"));
 }
 
-/// Five hosts, with separate gateway and data roles.
 #[test]
-fn five_hosts_with_split_roles() {
+fn predictions_hold_on_five_hosts_with_split_roles() {
     let demo = Demo::of("e2e-drill-five", model::Preset::FiveNode, 5);
     demo.apply().expect(0);
     lose_one_by_one(&demo, "10", &["node1", "node2", "node3", "node4", "node5"], 2);

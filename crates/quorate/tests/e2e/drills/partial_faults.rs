@@ -10,7 +10,7 @@ use crate::support::{Demo, HOSTS, eventually};
 const LIMIT: Duration = Duration::from_secs(60);
 
 #[test]
-fn the_lab_injects_and_clears_them() {
+fn the_lab_injects_and_clears_partial_faults() {
     let filesystems = vec!["/var/lib/etcd=64M".parse().unwrap()];
     let mut lab = LabGuard::up(Options { filesystems, ..Options::new("e2e-partial", 2) }).unwrap();
     let address = lab.host("node1").unwrap().address.to_string();
@@ -57,13 +57,13 @@ fn standby_faults_are_survived(demo: &Demo, faults: &[&str]) {
 }
 
 #[test]
-fn galera_drills() {
+fn galera_survives_partial_faults_on_a_standby() {
     let faults = ["misconfigure galera HOST", "lock galera HOST", "impair host HOST mtu 1400", "stall galera HOST"];
     standby_faults_are_survived(&Demo::deployed("e2e-partial-galera"), &faults);
 }
 
 #[test]
-fn replication_drills() {
+fn replication_survives_partial_faults_on_a_standby() {
     let demo =
         Demo::with_small_disks("e2e-partial-replicas", include_str!("../../../../../examples/replication.yaml"), 3);
     demo.apply();

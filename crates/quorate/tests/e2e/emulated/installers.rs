@@ -3,13 +3,13 @@
 use crate::support::Demo;
 
 impl Demo {
-    /// The requirements of an installer that a host does not meet. `at` is the address for rules that take one.
-    pub fn unmet(&self, installer: &str, host: &str, at: &str) -> Vec<String> {
+    /// The installer's requirements that a host does not meet. `address` is passed to the rules that take one.
+    pub fn unmet(&self, installer: &str, host: &str, address: &str) -> Vec<String> {
         let control = self.cluster().with_role(model::Role::Control).iter().any(|it| it.name.as_str() == host);
-        let words = ["sh", "-s", installer, if control { "control" } else { "worker" }, at];
-        let ran = self.lab.exec_with_stdin(host, &words, include_bytes!("../fixtures/installers.sh")).unwrap();
-        assert_eq!((ran.code, ran.stderr.as_str()), (0, ""));
-        ran.stdout.lines().map(str::to_owned).collect()
+        let args = ["sh", "-s", installer, if control { "control" } else { "worker" }, address];
+        let output = self.lab.exec_with_stdin(host, &args, include_bytes!("../fixtures/installers.sh")).unwrap();
+        assert_eq!((output.code, output.stderr.as_str()), (0, ""));
+        output.stdout.lines().map(str::to_owned).collect()
     }
 
     /// Ignores size, swap and kernel requirements, because a container inherits these from this machine.
@@ -48,25 +48,25 @@ spec:
 ";
 
     #[test]
-    fn a_host_of_the_size_that_ocboot_wants_meets_all_its_rules() {
+    fn a_minimum_size_host_meets_all_ocboot_requirements() {
         let (vms, vm_size) = (vec!["node1".to_owned()], Size { processors: 4, mib: 6144 });
         let demo = Demo::of_options(CLOUDPODS, Options { vms, vm_size, ..options("e2e-ocboot", 2) });
         demo.apply().expect(0);
         assert_eq!(demo.unmet("ocboot", "node1", ""), [""; 0]);
-        let said = || {
+        let check_output = || {
             let checked = demo.run(&["check", "--hosts"]).expect(0);
             checked.stdout + &checked.stderr
         };
-        assert!(said().says(msg!("note-platform-cloudpods-reboot", host = "node1")), "{}", said());
+        assert!(check_output().says(msg!("note-platform-cloudpods-reboot", host = "node1")), "{}", check_output());
         // The first release that accepts cgroup v2.
         demo.edit("3.11.9", "3.11.12");
-        assert!(!said().contains("ocboot"), "{}", said());
+        assert!(!check_output().contains("ocboot"), "{}", check_output());
         for installer in ["grctl", "kubespray"] {
             assert_eq!(demo.unmet(installer, "node1", &format!("{}11", demo.prefix())), [""; 0], "{installer}");
         }
 
         demo.sh("node1", "echo 0 > /sys/devices/system/cpu/cpu3/online");
         assert_eq!(demo.unmet("ocboot", "node1", ""), ["processors"]);
-        assert!(said().says(msg!("note-platform-cloudpods-small", processors = 3)), "{}", said());
+        assert!(check_output().says(msg!("note-platform-cloudpods-small", processors = 3)), "{}", check_output());
     }
 }

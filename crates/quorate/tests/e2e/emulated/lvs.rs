@@ -63,34 +63,34 @@ fn connections_survive_the_loss_of_directors_and_gateways() {
     // A client that waits a second for each connection would measure in whole seconds.
     let connects = || TcpStream::connect_timeout(&address.parse().unwrap(), Duration::from_millis(200)).is_ok();
     eventually("the other gateway answers", LIMIT, || connects() && gateway() == other);
-    let cost = killed.elapsed();
-    println!("a killed gateway cost {cost:?}");
+    let outage = killed.elapsed();
+    println!("a killed gateway cost {outage:?}");
     let log = || demo.sh(demo.holders(&DIRECTORS, &vip)[0], "journalctl -u keepalived -n 20 -o short-precise");
-    // The only evidence that the first failed check ends the client's persistence. That check takes up to 2.2 s:
+    // Only this limit proves that the first failed check ends the client's persistence. That check takes up to 2.2 s:
     // delay_loop, two connect_timeouts and delay_before_retry.
-    assert!(cost < Duration::from_secs(3), "{cost:?}\n{}", log());
+    assert!(outage < Duration::from_secs(3), "{outage:?}\n{}", log());
     demo.lab.start(first).unwrap();
     demo.wait_for_recovery("the gateway is back, with the address on lo");
 
-    too_few_gateways(&demo, &vip);
-    over_tls_alone(&demo, &vip);
+    the_sorry_server_takes_over_below_the_gateway_quorum(&demo, &vip);
+    a_tls_only_endpoint_is_served(&demo, &vip);
 
     // Connections survive the loss of their director.
     let mut socket = WebSocket::open(&address);
     let [holder] = demo.holders(&DIRECTORS, &vip)[..] else { panic!("not one holder") };
     let standby = DIRECTORS.into_iter().find(|director| *director != holder).unwrap();
-    let known = |demo: &Demo, socket: &mut WebSocket, director| {
+    let await_synced = |demo: &Demo, socket: &mut WebSocket, director| {
         let table = format!("ipvsadm -Lnc | grep ESTABLISHED | grep -F {}", socket.address());
         eventually("the standby knows the connection", LIMIT / 4, || {
             socket.echoes() && demo.try_sh(director, &table).0 == 0
         });
     };
-    known(&demo, &mut socket, standby);
+    await_synced(&demo, &mut socket, standby);
     demo.sh(holder, "systemctl kill --signal=KILL keepalived");
     eventually("the standby has the address", LIMIT, || demo.holders(&DIRECTORS, &vip) == [standby]);
     assert!(socket.echoes());
     demo.wait_for_recovery("the director is back");
-    known(&demo, &mut socket, holder);
+    await_synced(&demo, &mut socket, holder);
     demo.lab.kill(standby).unwrap();
     eventually("clients are served by the other one", LIMIT, || http_request(&address, "GET /", HOST).0 == 200);
     assert!(socket.echoes());
@@ -98,7 +98,7 @@ fn connections_survive_the_loss_of_directors_and_gateways() {
 
 /// A gateway whose health page fails is excluded although its host is up (RA16-17). The quorum is then missed, so the
 /// sorry server takes over.
-fn too_few_gateways(demo: &Demo, vip: &str) {
+fn the_sorry_server_takes_over_below_the_gateway_quorum(demo: &Demo, vip: &str) {
     let address = format!("{vip}:80");
     let sorry = format!(
         "sysctl -q net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2; ip address add {vip}/32 dev lo; \
@@ -125,7 +125,7 @@ fn too_few_gateways(demo: &Demo, vip: &str) {
 }
 
 /// With only a TLS port, the directors' health checks use TLS too.
-fn over_tls_alone(demo: &Demo, vip: &str) {
+fn a_tls_only_endpoint_is_served(demo: &Demo, vip: &str) {
     let (plain, secure) = ("through: lvs,", "ports: [443], tls: {}, through: lvs,");
     demo.edit(plain, secure);
     demo.apply().expect(0);
@@ -133,9 +133,9 @@ fn over_tls_alone(demo: &Demo, vip: &str) {
         "printf 'GET / HTTP/1.0\\r\\n\\r\\n' | timeout 5 openssl s_client -quiet -connect {vip}:443 -verify_ip {vip} \
          -verify_return_error -CAfile /etc/quorate/agent/ca.crt"
     );
-    let told = demo.sh("node3", &client);
-    assert!(told.contains(&format!(r#""x-forwarded-for": "{}13""#, demo.prefix())), "{told}");
-    assert!(told.contains(r#""x-forwarded-proto": "https""#), "{told}");
+    let response = demo.sh("node3", &client);
+    assert!(response.contains(&format!(r#""x-forwarded-for": "{}13""#, demo.prefix())), "{response}");
+    assert!(response.contains(r#""x-forwarded-proto": "https""#), "{response}");
     demo.edit(secure, plain);
     demo.apply().expect(0);
 }

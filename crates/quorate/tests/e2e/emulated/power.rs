@@ -13,7 +13,7 @@ const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const LIMIT: Duration = Duration::from_secs(240);
 
 #[test]
-fn nothing_acknowledged_is_lost_with_a_primarys_power() {
+fn power_loss_on_the_primary_loses_no_acknowledged_write() {
     let hosts = EXAMPLE
         .replace(
             "address: 10.88.0.11, roles: [control, gateway, database]",
@@ -30,8 +30,8 @@ fn nothing_acknowledged_is_lost_with_a_primarys_power() {
     demo.sh(EMULATED, "modprobe softdog && test -c /dev/watchdog0");
     demo.apply().expect(0);
     // A stopped agent disarms the watchdog. A killed one does not, because it is restarted at once.
-    let back = "systemctl kill --signal=KILL quorate-agent; sleep 1; until systemctl is-active quorate-agent; do sleep 0.5; done";
-    demo.sh(EMULATED, back);
+    let kill_and_await_restart = "systemctl kill --signal=KILL quorate-agent; sleep 1; until systemctl is-active quorate-agent; do sleep 0.5; done";
+    demo.sh(EMULATED, kill_and_await_restart);
     assert_watchdog(&demo, "active", "20s");
     demo.sh(EMULATED, "systemctl stop quorate-agent");
     assert_watchdog(&demo, "inactive", "0");
@@ -45,25 +45,25 @@ fn nothing_acknowledged_is_lost_with_a_primarys_power() {
     let addresses = [OTHER, EMULATED].map(|h| (h, demo.lab.host(h).unwrap().address.to_string()));
     let witness = Witness::start(&demo, &addresses);
     std::thread::sleep(Duration::from_secs(10));
-    let lost = witness.now();
+    let killed_at = witness.now();
     demo.lab.kill(EMULATED).unwrap();
     eventually("the other host is primary", LIMIT, || demo.db_status()["primary"] == OTHER);
     std::thread::sleep(Duration::from_secs(5));
-    let served = witness.now();
+    let recovered_at = witness.now();
     // An emulated replica would not keep up with the writers.
     witness.rest();
     demo.lab.start(EMULATED).unwrap();
     eventually("the old primary follows", LIMIT, || demo.has_roles(OTHER, EMULATED));
-    let testimony = witness.stop(&demo, &[OTHER, EMULATED]);
-    println!("{:?}; writers waited {:?}", testimony.acknowledged(), testimony.silence(lost, served));
-    assert!(testimony.acknowledged().get(EMULATED).is_some_and(|n| *n > 20), "it was under load");
-    testimony.assert_consistent();
+    let record = witness.stop(&demo, &[OTHER, EMULATED]);
+    println!("{:?}; writers waited {:?}", record.acknowledged(), record.silence(killed_at, recovered_at));
+    assert!(record.acknowledged().get(EMULATED).is_some_and(|n| *n > 20), "it was under load");
+    record.assert_consistent();
     reset(&demo);
-    lose_the_replicas_power_and_the_primary(&mut demo);
+    the_relay_log_survives_power_loss_on_both_hosts(&mut demo);
 }
 
 /// The replica's relay log is the only remaining copy of the last acknowledged writes.
-fn lose_the_replicas_power_and_the_primary(demo: &mut Demo) {
+fn the_relay_log_survives_power_loss_on_both_hosts(demo: &mut Demo) {
     demo.hold_writes_in_relay_log(OTHER, EMULATED, 10);
     demo.lab.kill(OTHER).unwrap();
     demo.lab.kill(EMULATED).unwrap();
@@ -90,9 +90,9 @@ fn reset(demo: &Demo) {
 
 /// Asserts the watchdog's state in the kernel, and systemd's timeout for it.
 #[track_caller]
-fn assert_watchdog(demo: &Demo, state: &str, reset: &str) {
+fn assert_watchdog(demo: &Demo, state: &str, timeout: &str) {
     assert_eq!(demo.sh(EMULATED, "cat /sys/class/watchdog/watchdog0/state").trim(), state);
-    assert_eq!(demo.sh(EMULATED, "systemctl show -p RuntimeWatchdogUSec --value").trim(), reset);
+    assert_eq!(demo.sh(EMULATED, "systemctl show -p RuntimeWatchdogUSec --value").trim(), timeout);
 }
 
 impl Demo {

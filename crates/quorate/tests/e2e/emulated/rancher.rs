@@ -70,16 +70,16 @@ fn file() -> String {
     let example = EXAMPLE.split("  services:").next().unwrap();
     let example =
         example.replace("host: db1, through: maxscale", "vip: 10.88.0.101, candidates: [db1, db2], through: haproxy");
-    let renamed = (1..).zip(HOSTS).fold(example, |text, (n, (name, end))| {
-        let text =
-            text.replace(&format!("{name}, address: 10.88.0.{end},"), &format!("{name}, address: 10.88.0.{},", 10 + n));
+    let renamed = (1..).zip(HOSTS).fold(example, |text, (n, (name, octet))| {
+        let text = text
+            .replace(&format!("{name}, address: 10.88.0.{octet},"), &format!("{name}, address: 10.88.0.{},", 10 + n));
         text.replace(name, &format!("node{n}"))
     });
     renamed + SERVICES + &server()
 }
 
 #[test]
-fn its_foundation_is_deployed_on_bare_hosts() {
+fn the_rancher_example_is_deployed_on_bare_hosts() {
     let services = EXAMPLE.split_once("  services:").unwrap().1;
     let file = format!("{}  services:{services}", file().split("  services:").next().unwrap());
     let vms = DIRECTORS.map(str::to_owned).into();
@@ -99,11 +99,12 @@ struct Keystone {
 
 impl Keystone {
     fn token(&self) -> Result<String, ureq::Error> {
-        let named = |name: &str| json!({ "name": name, "domain": { "id": "default" }, "password": self.password });
-        let identity = json!({ "methods": ["password"], "password": { "user": named("admin") } });
+        let credentials =
+            |name: &str| json!({ "name": name, "domain": { "id": "default" }, "password": self.password });
+        let identity = json!({ "methods": ["password"], "password": { "user": credentials("admin") } });
         let login = json!({ "auth": { "identity": identity, "scope": { "system": { "all": true } } } });
-        let answer = self.client().post(format!("{}/auth/tokens", self.url)).send_json(login)?;
-        Ok(answer.headers()["x-subject-token"].to_str().unwrap().to_owned())
+        let response = self.client().post(format!("{}/auth/tokens", self.url)).send_json(login)?;
+        Ok(response.headers()["x-subject-token"].to_str().unwrap().to_owned())
     }
 
     fn client(&self) -> ureq::Agent {
@@ -169,7 +170,7 @@ struct Site<'d> {
     keystone: Keystone,
     projects: Vec<String>,
     agents: [String; 2],
-    /// The server of this machine's session.
+    /// The server to which this machine's sticky session is bound.
     session: String,
 }
 
@@ -218,13 +219,13 @@ fn address(demo: &Demo) -> String {
 }
 
 fn session(demo: &Demo) -> String {
-    let (status, told) = http_request(&address(demo), "GET /session", HOST);
-    assert_eq!(status, 200, "{told}");
-    serde_json::from_str::<Value>(&told).unwrap()["HOST"].as_str().unwrap().to_owned()
+    let (status, body) = http_request(&address(demo), "GET /session", HOST);
+    assert_eq!(status, 200, "{body}");
+    serde_json::from_str::<Value>(&body).unwrap()["HOST"].as_str().unwrap().to_owned()
 }
 
 #[test]
-fn each_claim_of_the_guide_holds_with_its_directors() {
+fn the_rancher_topology_with_lvs_survives_the_loss_of_a_host_in_each_tier() {
     let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-rancher-lvs", HOSTS.len()) };
     let demo = Demo::of_options(&file(), options);
     // Under emulation, `nft` starts too slowly for a probe's timeout.
@@ -251,7 +252,7 @@ fn each_claim_of_the_guide_holds_with_its_directors() {
 }
 
 #[test]
-fn a_server_a_gateway_and_a_database_host_are_lost() {
+fn keystone_survives_the_loss_of_a_server_a_gateway_and_a_database_host() {
     let kept = |line: &&str| !line.contains("[balancer]") && !line.contains("through: lvs") && !line.contains("lvs: {");
     let file: String = file().lines().filter(kept).map(|line| format!("{line}\n")).collect();
     let demo = Demo::with("e2e-rancher", &file, HOSTS.len());

@@ -25,19 +25,19 @@ pub enum Expect {
     OnePause,
     /// All gaps over a second add up to at most this many seconds.
     Within(i64),
-    /// Writes pause. Otherwise the row would not test the history.
+    /// Writes pause. Otherwise the scenario would not test the history.
     Outage,
     /// No database server is restarted.
     NoKill,
     /// No member's data is replaced.
     NoClone,
-    /// The history has the kill, fence, clone or reverted setting.
+    /// The history records a repair: a kill, a fence, a clone or a reverted setting.
     Repair,
-    /// An outage has a cause with this message.
+    /// The cause of an outage has this note code.
     Cause(&'static str),
 }
 
-/// Identifies each host's server process and copy of the data.
+/// Identifies each host's server process and data file, to detect restarts and clones.
 pub struct Servers {
     processes: [String; 3],
     copies: [String; 3],
@@ -52,7 +52,6 @@ impl Servers {
     }
 }
 
-/// Returns the problems.
 pub fn all(scene: &Scene, recording: &Recording, before: &Servers, expected: &[Expect]) -> Vec<String> {
     let written = Written { acknowledged: recording.acknowledged.clone(), ..Written::default() };
     let lost = attempt(|| HOSTS.map(|host| written.assert_on(&scene.demo, host))).err();

@@ -11,8 +11,8 @@ use super::scene::{LIMIT, Scene};
 use crate::support::eventually;
 use crate::support::writer::connect_with_timeout;
 
-/// The timeouts of its sessions. One sees slow commits complete, and the other soon leaves a dead host, so a gap
-/// measures the database and not a timeout.
+/// One timeout per session. The long one sees slow commits complete, and the short one soon leaves a dead host, so a
+/// gap measures the database and not a timeout.
 const TIMEOUTS: [Duration; 2] = [Duration::from_secs(10), Duration::from_secs(1)];
 const INTERVAL: Duration = Duration::from_millis(200);
 
@@ -22,7 +22,7 @@ pub struct Client(Arc<Mutex<Recording>>);
 #[derive(Default)]
 pub struct Recording {
     pub acknowledged: Vec<u64>,
-    /// Of the acknowledgements, and finally of the end of the recording.
+    /// The time of each acknowledgement, followed by the end of the recording.
     times_ms: Vec<i64>,
 }
 
@@ -40,7 +40,7 @@ impl Client {
         })
     }
 
-    /// A session gets a timeout. It sends each value, and returns whether that was acknowledged.
+    /// `session` takes a timeout and returns a function that sends a value and reports whether it was acknowledged.
     pub fn with_sessions<S: FnMut(u64) -> bool + Send + 'static>(session: impl Fn(Duration) -> S) -> Self {
         let client = Self(Arc::default());
         for (number, timeout) in (0..).zip(TIMEOUTS) {

@@ -1,4 +1,4 @@
-//! Situations with a faulty data disk.
+//! Scenarios with a faulty data disk.
 
 use std::process::Command;
 
@@ -70,6 +70,6 @@ fn fill(scene: &Scene, host: &str) {
 fn inject(scene: &Scene, host: &str, script: &str) {
     scene.demo.sh(host, script);
     wait(FAULT_SECONDS);
-    // Degraded: the fault is reported, and the database takes writes.
+    // Degraded: the fault is reported, and the database accepts writes.
     scene.demo.status().expect(3);
 }

@@ -1,4 +1,4 @@
-//! Situations with a faulty process or host.
+//! Scenarios with a faulty process or host.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use crate::integrity::stale_bricks::with_disks;
 use crate::messages::{Says, msg};
 use crate::support::{HOSTS, eventually};
 
-/// The server may have been stopped in the meantime.
+/// Ignores errors, because the server may have been stopped in the meantime.
 const SIGNAL: &str = "signal() { systemctl kill --kill-whom=main -s $1 mariadb || true; }";
 
 pub fn stall_writer_briefly(scene: &mut Scene) {
@@ -71,7 +71,7 @@ pub fn pause_and_stop_agents(scene: &mut Scene) {
     stopped.unwrap();
 }
 
-/// As an unattended package upgrade does.
+/// Simulates an unattended package upgrade.
 pub fn restart_servers(scene: &mut Scene) {
     scene.in_parallel(&HOSTS, "systemctl restart --no-block mariadb");
     wait(5);
@@ -89,7 +89,7 @@ pub fn reboot_writer(scene: &mut Scene) {
     eventually("the host has rebooted", LIMIT, || booted() > Some(before));
 }
 
-/// The row locks of a session must not outlive the host through which it came.
+/// A session's row locks must be released when the host that proxied it is lost.
 pub fn lose_address_holder(scene: &mut Scene) {
     const UPDATE: &str = "UPDATE items SET n = n + 1 WHERE id = 1";
     if scene.mode == Mode::Galera && scene.demo.primary() == scene.writer {

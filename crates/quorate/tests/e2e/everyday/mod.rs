@@ -94,7 +94,7 @@ fn galera() {
 
 /// Backups enable the binary log, which reacts to a faulty disk differently from InnoDB.
 #[test]
-fn galera_with_backups() {
+fn galera_with_backups_survives_disk_faults() {
     let rows = "inodes,slow-disk-member,hung-disk-member,hung-disk-writer,full-disk-member,full-disk-writer";
     run_table(Mode::Galera, Some(rows), || Scene::deploy_galera_with_backups("e2e-everyday-log", 4096));
 }
@@ -130,7 +130,7 @@ fn run_table(mode: Mode, selection: Option<&str>, deploy: fn() -> Scene) {
     assert!(failed.is_empty(), "failed situations: {failed:?}");
 }
 
-/// Returns the problems.
+/// Runs one scenario, and returns the problems found.
 fn run(scene: &mut Scene, fault: fn(&mut Scene), expected: &[Expect]) -> Vec<String> {
     scene.await_quiet();
     scene.begin();
@@ -151,7 +151,7 @@ fn run(scene: &mut Scene, fault: fn(&mut Scene), expected: &[Expect]) -> Vec<Str
     problems
 }
 
-/// Turns a panic into its message.
+/// Returns a panic's message as an error.
 pub fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let literal = panic.downcast_ref::<&str>().map(ToString::to_string);

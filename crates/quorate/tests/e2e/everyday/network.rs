@@ -1,4 +1,4 @@
-//! Situations with a faulty link.
+//! Scenarios with a faulty link.
 
 use lab::{Cut, Impairment};
 

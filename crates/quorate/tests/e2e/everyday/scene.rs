@@ -1,4 +1,4 @@
-//! The cluster on which the situations run, with the roles that its hosts had when the current one began.
+//! The cluster on which the scenarios run, with its hosts' roles at the start of the current one.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use crate::support::writer::connect_with_timeout;
 use crate::support::{Demo, HOSTS, eventually, options};
 
 pub const LIMIT: Duration = Duration::from_secs(120);
-/// Longer than writes may pause, so that waiting for the repair does not pass.
+/// Longer than the permitted write pause, so that a cluster that only waits for the fault to end fails the test.
 pub const FAULT_SECONDS: u64 = 20;
 
 const GALERA: &str = include_str!("../../../../../examples/three-node.yaml");
@@ -37,7 +37,6 @@ pub struct Scene {
     begun_ms: i64,
 }
 
-/// Lets a fault last.
 pub fn wait(seconds: u64) {
     std::thread::sleep(Duration::from_secs(seconds));
 }
@@ -82,7 +81,7 @@ impl Scene {
         scene
     }
 
-    /// An incident attracts new failures for ten seconds after its end, and would lend them its cause.
+    /// New failures within ten seconds of an incident's end are merged into it, and would get its cause.
     pub fn await_quiet(&self) {
         let mut ends = None;
         eventually("the earlier incidents are resolved", LIMIT, || {
@@ -91,8 +90,8 @@ impl Scene {
             ends = incidents.map(|it| it["endedMs"].as_i64()).collect::<Option<Vec<_>>>();
             ends.is_some()
         });
-        let left_ms = ends.unwrap().into_iter().max().map_or(0, |end_ms| end_ms + 11_000 - now_ms());
-        std::thread::sleep(Duration::from_millis(left_ms.try_into().unwrap_or(0)));
+        let remaining_ms = ends.unwrap().into_iter().max().map_or(0, |end_ms| end_ms + 11_000 - now_ms());
+        std::thread::sleep(Duration::from_millis(remaining_ms.try_into().unwrap_or(0)));
     }
 
     pub fn begin(&mut self) {
@@ -182,7 +181,7 @@ impl Scene {
         self.demo.run(&["history", "--json", &self.since()]).expect(0).json()
     }
 
-    /// Durations, with their starts relative to that of the situation.
+    /// Formats periods as durations and offsets from the start of the scenario.
     pub fn describe(&self, periods: &[Range<i64>]) -> String {
         let seconds = |ms: i64| ms as f64 / 1000.0;
         let text = |it: &Range<i64>| {
@@ -195,9 +194,9 @@ impl Scene {
         self.print(&["history", &self.since()]);
     }
 
-    fn print(&self, words: &[&str]) {
-        let ended = self.demo.run_to_completion(words);
-        println!("--- {}\n{}{}", words.join(" "), ended.stdout, ended.stderr);
+    fn print(&self, args: &[&str]) {
+        let result = self.demo.run_to_completion(args);
+        println!("--- {}\n{}{}", args.join(" "), result.stdout, result.stderr);
     }
 
     pub fn print_evidence(&self) {

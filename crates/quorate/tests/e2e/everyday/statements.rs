@@ -1,4 +1,4 @@
-//! Situations that an administrator or an application causes with SQL.
+//! Scenarios that an administrator or an application causes with SQL.
 
 use std::time::{Duration, Instant};
 
@@ -40,7 +40,7 @@ pub fn lock_heartbeat(scene: &mut Scene) {
     scene.try_sql(scene.writer, &format!("BEGIN; SELECT * FROM quorate.{table} FOR UPDATE; DO SLEEP(8)"));
 }
 
-/// For longer than writes may pause. Quorate may end the session.
+/// Holds the lock for longer than the permitted write pause. Quorate may close the session.
 pub fn lock_table_on_member(scene: &mut Scene) {
     let lock = "mariadb -NBn platform -e 'LOCK TABLES written READ; SELECT 1; SELECT SLEEP(18)'";
     assert!(scene.demo.try_sh(scene.member, lock).1.starts_with('1'), "the table was not locked");
@@ -74,9 +74,9 @@ pub fn alter_slowly(scene: &mut Scene) {
     let alter = |rows: u128| {
         let create = "CREATE OR REPLACE TABLE altered (id INT PRIMARY KEY); INSERT INTO altered SELECT seq + 10000";
         scene.sql(scene.writer, &format!("{create} FROM seq_1_to_{rows}"));
-        let (begun, slow) = (Instant::now(), "LENGTH(SHA2(REPEAT(id, 1000000), 512))");
+        let (started, slow) = (Instant::now(), "LENGTH(SHA2(REPEAT(id, 1000000), 512))");
         scene.sql(scene.writer, &format!("ALTER TABLE altered ADD n INT DEFAULT ({slow}), ALGORITHM=COPY"));
-        begun.elapsed().as_millis()
+        started.elapsed().as_millis()
     };
     // A sample shows how many rows take this machine about 12 s.
     alter(30 * 12_000 / alter(30));
@@ -99,7 +99,7 @@ pub fn alter_on_member(scene: &mut Scene) {
     });
 }
 
-/// Each server computes other values. Rewriting the columns on the writer must be enough to repair that.
+/// Each server computes different values. Rewriting the columns on the writer must be enough to repair that.
 pub fn add_volatile_defaults(scene: &mut Scene) {
     let migration = "CREATE OR REPLACE TABLE migrated (id INT PRIMARY KEY); INSERT INTO migrated VALUES (1), (2), (3);
         ALTER TABLE migrated ADD created DATETIME(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6)";
@@ -144,7 +144,7 @@ pub fn exhaust_connections(scene: &mut Scene) {
     assert!(sessions.iter().any(|it| it.as_ref().is_err_and(|error| error.to_string().contains("1040"))));
     wait(7);
     assert_eq!(scene.find_writer(&HOSTS), scene.writer);
-    // The second code would blame a firewall.
+    // `endpoint-unreached` would wrongly point to a firewall.
     let status = scene.demo.status().stdout;
     assert!(status.contains("database-connections-used-up") && !status.contains("endpoint-unreached"), "{status}");
 }
@@ -198,7 +198,7 @@ pub fn disable_autocommit(scene: &mut Scene) {
     status.expect(0);
 }
 
-/// The usual advice for a member without quorum, although the others have one.
+/// Follows the usual advice for a member without quorum, although the other members still have one.
 pub fn bootstrap_member(scene: &mut Scene) {
     let set = |option| format!("mariadb -e \"SET GLOBAL wsrep_provider_options = '{option}'\"");
     let write = "mariadb platform -e 'CREATE TABLE forked (id INT PRIMARY KEY)'";

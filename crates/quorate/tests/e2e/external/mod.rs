@@ -56,28 +56,28 @@ fn an_external_database_is_checked_before_any_change() {
     let demo = Demo::with("e2e-external", FILE, 2);
     let password = demo.directory().join("password");
     demo.edit("PASSWORD", password.to_str().unwrap());
-    let give = |word: &str| std::fs::write(&password, format!("{word}\n")).unwrap();
-    let refused = |case: &str, expected: &[Expected]| -> Ended {
-        let ended = demo.apply().expect(1);
+    let set_password = |content: &str| std::fs::write(&password, format!("{content}\n")).unwrap();
+    let assert_refused = |case: &str, expected: &[Expected]| -> Ended {
+        let result = demo.apply().expect(1);
         for text in expected {
-            assert!(ended.stderr.says(text), "{case}: {}", ended.stderr);
+            assert!(result.stderr.says(text), "{case}: {}", result.stderr);
         }
-        assert!(!ended.stderr.contains(RIGHT) && !ended.stderr.contains(WRONG), "{case}: {}", ended.stderr);
-        let left =
+        assert!(!result.stderr.contains(RIGHT) && !result.stderr.contains(WRONG), "{case}: {}", result.stderr);
+        let leftovers =
             demo.try_sh("node1", "ls -d /etc/quorate /var/lib/quorate/manifest.json /var/lib/quorate/state.json").1;
-        assert_eq!(left, "", "{case}: something was changed");
-        ended
+        assert_eq!(leftovers, "", "{case}: something was changed");
+        result
     };
 
-    give(RIGHT);
-    refused("nobody there", &["node1: ".into(), msg!("note-preflight-external-unreachable")]);
+    set_password(RIGHT);
+    assert_refused("nobody there", &["node1: ".into(), msg!("note-preflight-external-unreachable")]);
 
     serve(&demo, "version = 5.6.50-log");
     sql(&demo, "CREATE DATABASE console CHARACTER SET latin1");
     sql(&demo, &format!("CREATE USER rainbond IDENTIFIED BY '{RIGHT}'; GRANT ALL ON console.* TO rainbond"));
-    give(WRONG);
-    refused("a wrong password", &["node1: ".into(), msg!("note-preflight-external-denied")]);
-    give(RIGHT);
+    set_password(WRONG);
+    assert_refused("a wrong password", &["node1: ".into(), msg!("note-preflight-external-denied")]);
+    set_password(RIGHT);
     sql(&demo, "SET GLOBAL read_only = 1");
     let create = "CREATE DATABASE IF NOT EXISTS `region` CHARACTER SET utf8mb4; GRANT ALL PRIVILEGES ON `region`.*";
     let version = msg!(
@@ -87,7 +87,7 @@ fn an_external_database_is_checked_before_any_change() {
         platform_version = "5.17",
         named = "MySQL 5.7, 8.0*"
     );
-    refused(
+    assert_refused(
         "everything at once",
         &[
             msg!("note-preflight-external-read-only"),
@@ -117,14 +117,15 @@ fn an_external_database_is_checked_before_any_change() {
     );
     assert!(!findings.stdout.says(msg!("note-preflight-external-plain")), "{}", findings.stdout);
     demo.apply().expect(0);
-    let made = "SELECT default_character_set_name FROM information_schema.schemata WHERE schema_name = 'region'";
-    assert_eq!(demo.sh("node2", &format!("mariadb -NBe \"{made}\"")).trim(), "utf8mb4");
+    let charset_query =
+        "SELECT default_character_set_name FROM information_schema.schemata WHERE schema_name = 'region'";
+    assert_eq!(demo.sh("node2", &format!("mariadb -NBe \"{charset_query}\"")).trim(), "utf8mb4");
     let steps = demo.run(&["plan", "--json"]).expect(0).json()["steps"].clone();
     assert_eq!(steps.as_array().map(Vec::len), Some(0), "{steps}");
 
     // The password is only in the agent's file, and not in other files or the records of runs.
-    let kept = demo.sh("node1", "stat -c '%U:%G %a' /etc/quorate/external-database.password");
-    assert_eq!(kept.trim(), "root:quorate 640");
+    let permissions = demo.sh("node1", "stat -c '%U:%G %a' /etc/quorate/external-database.password");
+    assert_eq!(permissions.trim(), "root:quorate 640");
     let found = demo.try_sh("node1", &format!("grep -rl {RIGHT} /etc /var/log /run")).1;
     assert_eq!(found.trim(), "/etc/quorate/external-database.password");
     let runs = std::process::Command::new("grep").args(["-rl", RIGHT]).arg(demo.state()).output().unwrap();
@@ -137,19 +138,19 @@ fn an_external_database_is_checked_before_any_change() {
         (status.code, found.unwrap()["state"].as_str().unwrap().to_owned())
     };
     // On a busy machine, a probe may time out.
-    let patience = Duration::from_secs(15);
-    eventually("the database serves", patience, || state("database").1 == "healthy");
-    let seen = |value: u8| {
+    let timeout = Duration::from_secs(15);
+    eventually("the database serves", timeout, || state("database").1 == "healthy");
+    let probe_reports = |value: u8| {
         let sample = format!("quorate_probe_ok{{component=\"external\",name=\"writable\",cluster=\"demo\"}} {value}");
         metrics(&demo).contains(&sample)
     };
-    eventually("the agent sees the database", patience, || seen(1));
+    eventually("the agent sees the database", timeout, || probe_reports(1));
     // Simulate a stuck failover: the server responds, but is read-only.
     sql(&demo, "SET GLOBAL read_only = 1");
     assert_eq!(state("database"), (4, "lost".to_owned()));
-    eventually("the agent sees that nothing is taken", patience, || seen(0));
+    eventually("the agent sees that nothing is taken", timeout, || probe_reports(0));
     sql(&demo, "SET GLOBAL read_only = 0");
-    eventually("the control plane has its database again", patience, || state("control").1 == "healthy");
+    eventually("the control plane has its database again", timeout, || state("control").1 == "healthy");
 
     // `destroy` does not touch the external database.
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
@@ -174,13 +175,15 @@ fn rainbonds_registry_must_answer_with_a_certificate_that_the_node_trusts() {
         &format!("{hosts}  platform: {{ kind: rainbond, version: 5.17 }}\n  {registry}\n"),
         2,
     );
-    let said = || format!("{:?}", demo.run(&["check", "--hosts"]).expect(0));
-    assert!(said().says(msg!("note-platform-registry-silent")));
+    let check_output = || format!("{:?}", demo.run(&["check", "--hosts"]).expect(0));
+    assert!(check_output().says(msg!("note-platform-registry-silent")));
     demo.sh("node2", &REGISTRY.replace("OWN", &demo.address("node2")));
-    eventually("its certificate is doubted", Duration::from_secs(20), || said().contains("update-ca-certificates"));
+    eventually("its certificate is doubted", Duration::from_secs(20), || {
+        check_output().contains("update-ca-certificates")
+    });
     let trust = "cat > /usr/local/share/ca-certificates/theirs.crt && update-ca-certificates";
-    let authority = demo.sh("node2", "cat /root/ca.crt");
-    assert_eq!(demo.lab.exec_with_stdin("node1", &["sh", "-c", trust], authority.as_bytes()).unwrap().code, 0);
-    let said = said();
-    assert!(!said.contains("/v2/"), "{said}");
+    let ca_cert = demo.sh("node2", "cat /root/ca.crt");
+    assert_eq!(demo.lab.exec_with_stdin("node1", &["sh", "-c", trust], ca_cert.as_bytes()).unwrap().code, 0);
+    let check_output = check_output();
+    assert!(!check_output.contains("/v2/"), "{check_output}");
 }

@@ -78,7 +78,7 @@ impl Site {
 }
 
 #[test]
-fn mysql_5_7_with_obsolete_tls_needs_consent_to_plain_text() {
+fn mysql_5_7_with_obsolete_tls_requires_disabling_tls() {
     let mut site = Site::new(MYSQL_5_7, RAINBOND);
     let mut setup = site.server.program("mysql_ssl_rsa_setup");
     Ended::from(setup.arg(format!("--datadir={}", site.server.data().display())).output().unwrap()).expect(0);
@@ -126,7 +126,7 @@ fn mysql_8_0_accounts_are_checked_for_plugins_and_privileges() {
 }
 
 #[test]
-fn mysql_8_4_is_followed_when_it_starts_to_require_tls() {
+fn the_agent_switches_to_tls_when_mysql_8_4_starts_to_require_it() {
     let mut site = Site::new(MYSQL_8_4, "");
     site.server.restart(&["--tls-version="]);
     site.create_account();
@@ -142,7 +142,7 @@ fn mysql_8_4_is_followed_when_it_starts_to_require_tls() {
     the_certificate_is_verified(&site);
 }
 
-/// With the certificates that MySQL generates, which list no host name.
+/// Uses the certificates that MySQL generates, which list no host name.
 fn the_certificate_is_verified(site: &Site) {
     const REJECTED: &str = "database-certificate";
     let ca = site.demo.directory().join("mysql-ca.pem");

@@ -45,13 +45,13 @@ fn two_members_and_an_arbitrator_survive_any_one_host() {
     demo.apply().expect(0);
     let cluster = demo.galera("node1").0;
     assert!(cluster.len() == 36 && is_complete(&demo, &cluster), "{:?}", groups(&demo));
-    let runs = demo.sh(ARBITRATOR, &format!("systemctl is-enabled {UNIT}; ps -o user=,args= -C garbd"));
-    let lines: Vec<&str> = runs.lines().map(str::trim).collect();
+    let unit_info = demo.sh(ARBITRATOR, &format!("systemctl is-enabled {UNIT}; ps -o user=,args= -C garbd"));
+    let lines: Vec<&str> = unit_info.lines().map(str::trim).collect();
     assert_eq!(lines.first(), Some(&"enabled"));
     assert!(lines.len() == 2 && !lines[1].starts_with("root") && !lines[1].contains("socket.ssl"), "{lines:?}");
 
-    let again = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
-    assert_eq!(again["outcomes"].as_object().unwrap().len(), 0, "{again}");
+    let second_apply = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
+    assert_eq!(second_apply["outcomes"].as_object().unwrap().len(), 0, "{second_apply}");
 
     let (hosts, report) = lose_one_by_one(&demo, "10", &HOSTS, 1);
     for host in hosts {
@@ -86,8 +86,8 @@ fn the_cluster_recovers_automatically_from_any_outage() {
     // The saved view lists an arbitrator that stays offline, so the members compare their positions.
     demo.lab.kill_all(&HOSTS).unwrap();
     demo.lab.start_all(&MEMBERS).unwrap();
-    let two = |demo: &Demo| groups(demo).iter().all(|g| *g == (cluster.clone(), "2".to_owned()));
-    eventually("the members go on without it", LIMIT, || two(&demo));
+    let has_two_members = |demo: &Demo| groups(demo).iter().all(|g| *g == (cluster.clone(), "2".to_owned()));
+    eventually("the members go on without it", LIMIT, || has_two_members(&demo));
     writer.write(20, LIMIT);
     demo.lab.start(ARBITRATOR).unwrap();
     eventually("the arbitrator joins them", LIMIT, || is_complete(&demo, &cluster));
@@ -99,8 +99,9 @@ fn the_cluster_recovers_automatically_from_any_outage() {
     demo.lab.kill_all(&MEMBERS).unwrap();
     demo.lab.start_all(&MEMBERS).unwrap();
     eventually("the members agree on the one that stopped last", 2 * LIMIT, || is_complete(&demo, &cluster));
-    let led = |host: &&str| demo.sh(host, "journalctl -b -u quorate-galera-recover -o cat").contains("act=Lead");
-    assert_eq!(MEMBERS.into_iter().filter(led).collect::<Vec<_>>(), ["node2"]);
+    let has_bootstrapped =
+        |host: &&str| demo.sh(host, "journalctl -b -u quorate-galera-recover -o cat").contains("act=Lead");
+    assert_eq!(MEMBERS.into_iter().filter(has_bootstrapped).collect::<Vec<_>>(), ["node2"]);
 
     // A killed arbitrator is restarted and rejoins.
     demo.sh(ARBITRATOR, &format!("systemctl kill -s KILL {UNIT}"));

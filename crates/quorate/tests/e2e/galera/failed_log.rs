@@ -9,7 +9,7 @@ use crate::messages::{Says, msg};
 use crate::support::writer::{Written, connect};
 use crate::support::{HOSTS, eventually};
 
-/// The cause is gone at once, so only the log's own state shows the failure.
+/// Fails one binary log rotation. The cause is removed at once, so only the log's own state shows the failure.
 fn fail_rotation(scene: &Scene, host: &str) {
     let obstacle = "'/var/lib/mysql/mariadb-bin.~rec~'";
     scene.demo.sh(host, &format!("mkdir {obstacle} && ! mariadb -e 'FLUSH LOCAL BINARY LOGS' && rmdir {obstacle}"));
@@ -35,7 +35,7 @@ fn await_fence(scene: &Scene, host: &str) {
 }
 
 #[test]
-fn a_member_without_its_log_is_fenced_and_a_writer_keeps_its_last_commits() {
+fn a_failed_binlog_fences_the_member_and_keeps_a_writers_last_commits() {
     let mut scene = Scene::deploy_galera_with_backups("e2e-galera-log", 4096);
     scene.begin();
 
@@ -73,12 +73,12 @@ fn a_member_without_its_log_is_fenced_and_a_writer_keeps_its_last_commits() {
 }
 
 #[test]
-fn a_former_writer_is_marked_without_inodes_and_after_a_failed_attempt() {
+fn the_binlog_failure_marker_is_retried_and_needs_no_free_inode() {
     let mut scene = Scene::deploy_galera_with_backups("e2e-galera-mark", 2048);
     scene.begin();
     let host = scene.writer;
 
-    // When the daemon returns, the table names another writer, and the marker's link has no source.
+    // When the daemon restarts, the table lists another writer, and the file that the marker is linked to is missing.
     scene.demo.sh(host, &format!("systemctl stop quorate-galera-recover && {USE_ALL_INODES}"));
     scene.find_writer(&others(host));
     assert!(!scene.try_sql(host, "FLUSH LOCAL BINARY LOGS"));
@@ -96,12 +96,12 @@ fn a_former_writer_is_marked_without_inodes_and_after_a_failed_attempt() {
     assert!(scene.demo.status().expect(3).stdout.contains("galera-binlog-bypassed"));
     assert_eq!([host, scene.member].map(|host| scene.sql(host, "SELECT COUNT(*) FROM written")), ["1", "0"]);
 
-    // The former writer's own row gets it evicted, and there is no room to keep its data beside a new copy.
+    // The former writer's unreplicated row gets it evicted, and the disk cannot hold both its data and a new copy.
     scene.demo.sh(host, "cd /var/lib/mysql && fallocate -l $(($(df -m --output=avail . | tail -n 1) - 150))M .filler");
     scene.sql(scene.find_writer(&others(host)), "INSERT INTO written VALUES (1, 'a conflict')");
     eventually("it is not resynced", LIMIT, || scene.demo.status().stdout.contains("galera-only-copy"));
 
-    // With room, the copy is automatic. The warning lasts until the operator has dealt with the replaced data.
+    // With enough space, the resync is automatic. The warning lasts until the operator has removed the replaced data.
     scene.demo.sh(host, "rm /var/lib/mysql/.filler");
     eventually("the kept data is named", LIMIT, || {
         scene.demo.status().expect(3).stdout.contains("galera-only-copy-kept")
@@ -114,7 +114,7 @@ fn a_former_writer_is_marked_without_inodes_and_after_a_failed_attempt() {
 }
 
 #[test]
-fn a_former_writer_that_has_fallen_behind_keeps_its_data_without_room() {
+fn a_lagging_former_writer_keeps_its_data_if_the_disk_is_too_full_for_sst() {
     let mut scene = Scene::deploy_galera_with_backups("e2e-galera-behind", 2048);
     scene.begin();
     let host = scene.writer;
@@ -143,7 +143,7 @@ fn a_former_writer_that_has_fallen_behind_keeps_its_data_without_room() {
 }
 
 #[test]
-fn recovery_crosses_a_restart_or_a_crash_but_not_a_failed_log() {
+fn point_in_time_recovery_spans_restarts_and_crashes_but_not_a_failed_binlog() {
     const ARCHIVER: &str = "node3";
     let scene = Scene::deploy_galera_with_backups("e2e-galera-gap", 1024);
     let restore = |name| {
@@ -173,7 +173,7 @@ fn recovery_crosses_a_restart_or_a_crash_but_not_a_failed_log() {
 }
 
 #[test]
-fn deleted_logs_prevent_no_start_and_a_fenced_writer_ends_writes_during_a_pause() {
+fn deleted_binlogs_allow_a_restart_and_a_paused_cluster_fences_its_writer() {
     const DELETE: &str = "rm /var/lib/mysql/mariadb-bin.0*";
     let mut scene = Scene::deploy_galera_with_backups("e2e-galera-deleted", 1024);
     scene.begin();

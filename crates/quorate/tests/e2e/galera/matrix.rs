@@ -33,7 +33,7 @@ fn every_galera_fault_matches_its_prediction() {
         let fault = fault.replace("WRITER", &writer).replace("OTHER", other);
         let report = assert_as_predicted(&demo.drill_for(HOLD, &["--expect-loss", "--fault", &fault]), 1);
         let data = &report["trials"][0]["observation"]["data"];
-        let count = |what: &str| data[what].as_array().unwrap().len();
+        let count = |key: &str| data[key].as_array().unwrap().len();
         println!(
             "{fault}: {} acknowledged, {} lost, {} read late",
             data["acknowledged"],
@@ -44,7 +44,7 @@ fn every_galera_fault_matches_its_prediction() {
     demo.assert_converged();
 }
 
-/// A member that is catching up is not restarted, even if that takes longer than it may stay outside its group.
+/// Catching up may take longer than a member is allowed to stay outside its group.
 #[test]
 fn a_member_that_catches_up_slowly_is_not_restarted() {
     let mut demo = Demo::deployed("e2e-catch-up");
@@ -55,8 +55,8 @@ fn a_member_that_catches_up_slowly_is_not_restarted() {
         "CREATE EVENT slow ON SCHEDULE AT NOW() + INTERVAL 1 + SLEEP(IF(@@hostname = 'node3', 30, 0)) DAY DO DO 0";
     demo.sh("node1", &format!("mariadb platform -e \"{slow}\""));
     demo.lab.start("node3").unwrap();
-    let applies = "mariadb -e 'SHOW PROCESSLIST' | grep -q 'User sleep'";
-    eventually("it is at it", Duration::from_secs(90), || demo.try_sh("node3", applies).0 == 0);
+    let is_applying = "mariadb -e 'SHOW PROCESSLIST' | grep -q 'User sleep'";
+    eventually("it is at it", Duration::from_secs(90), || demo.try_sh("node3", is_applying).0 == 0);
     let server = demo.invocation("node3", "mariadb");
     eventually("status says so", Duration::from_secs(15), || demo.status().stdout.contains("galera-joining"));
     eventually("it has caught up", Duration::from_secs(90), || {

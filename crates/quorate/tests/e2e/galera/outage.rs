@@ -10,7 +10,6 @@ use crate::support::{Demo, HOSTS, eventually};
 /// Long enough for a failover and for a recovery, on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
 
-/// A deployed cluster, a running writer, and the cluster UUID that must not change.
 struct Scene {
     demo: Demo,
     writer: Writer,
@@ -47,7 +46,7 @@ impl Scene {
 }
 
 #[test]
-fn a_power_cut_of_all_hosts_at_once() {
+fn galera_recovers_from_simultaneous_power_loss() {
     let mut scene = Scene::new("e2e-outage-cut");
     scene.demo.lab.kill_all(&HOSTS).unwrap();
     scene.demo.lab.start_all(&HOSTS).unwrap();
@@ -59,7 +58,7 @@ fn a_power_cut_of_all_hosts_at_once() {
 /// The member that failed first is behind, which prevents Galera's own recovery. Its position must be determined
 /// although an unmanaged server runs on its host.
 #[test]
-fn hosts_that_lose_power_one_after_another() {
+fn galera_recovers_from_staggered_power_loss() {
     let mut scene = Scene::new("e2e-outage-uneven");
     let neighbour = Neighbour::start(&scene.demo, "node1", "--defaults-file");
     scene.demo.lab.kill("node1").unwrap();
@@ -74,7 +73,7 @@ fn hosts_that_lose_power_one_after_another() {
 /// Members that were stopped manually stay stopped. After a reboot, they bootstrap automatically from the one that
 /// stopped last.
 #[test]
-fn members_that_are_stopped_one_after_another() {
+fn galera_bootstraps_from_the_member_that_stopped_last() {
     let mut scene = Scene::new("e2e-outage-clean");
     for host in HOSTS {
         scene.demo.sh(host, "systemctl stop mariadb");
@@ -89,8 +88,9 @@ fn members_that_are_stopped_one_after_another() {
     scene.demo.lab.kill_all(&HOSTS).unwrap();
     scene.demo.lab.start_all(&HOSTS).unwrap();
     eventually("the members agree on the one that stopped last", 2 * LIMIT, || scene.primary() == 3);
-    let led = |host: &&str| scene.demo.sh(host, "journalctl -b -u quorate-galera-recover -o cat").contains("act=Lead");
-    assert_eq!(HOSTS.into_iter().filter(led).collect::<Vec<_>>(), ["node3"]);
+    let has_bootstrapped =
+        |host: &&str| scene.demo.sh(host, "journalctl -b -u quorate-galera-recover -o cat").contains("act=Lead");
+    assert_eq!(HOSTS.into_iter().filter(has_bootstrapped).collect::<Vec<_>>(), ["node3"]);
     scene.demo.wait_for_recovery("a writer is elected, and the balancers know it");
     scene.assert_nothing_lost();
 }

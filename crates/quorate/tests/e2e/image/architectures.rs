@@ -13,7 +13,7 @@ const PACKAGES: &str = "packages: { names: [hello] }\n";
 const CURRENT: &str = "/opt/quorate/engines/current";
 
 #[test]
-fn hosts_take_the_image_and_packages_of_their_architecture() {
+fn hosts_use_the_image_and_packages_of_their_architecture() {
     let demo = Demo::of_options(EXAMPLE, Options { bare: false, ..options("e2e-architectures", 4) });
     let [x86, arm] = [image(), arm_image()].map(|path| path.display().to_string());
     let no_image = || msg!("note-engines-no-architecture", architecture = "x86_64");

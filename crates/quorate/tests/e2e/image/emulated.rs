@@ -14,9 +14,8 @@ use crate::support::{Demo, eventually, untouched};
 const EXAMPLE: &str = include_str!("../../../../../examples/single.yaml");
 const HOST: &str = "node1";
 const LIMIT: Duration = Duration::from_secs(240);
-/// A program that this cluster does not run.
 const IDLE: &str = "/opt/quorate/engines/current/usr/bin/docker-registry";
-/// Corrupts one byte of that program on disk.
+/// Corrupts one byte of `UNUSED_BINARY` on disk.
 const DAMAGE: &str = "data=$(echo /opt/quorate/engines/*.verity/data); \
     at=$(grep -abo -m1 'registry/storage/driver/filesystem' $data | head -n 1 | cut -d: -f1); \
     printf X | dd of=$data bs=1 seek=$at conv=notrunc,fsync && echo 3 > /proc/sys/vm/drop_caches";
@@ -34,7 +33,7 @@ fn assert_verified(demo: &Demo) {
 }
 
 #[test]
-fn a_block_that_has_changed_is_never_read() {
+fn dm_verity_rejects_a_corrupted_image_block() {
     let options = Options { bare: true, vms: vec![HOST.to_owned()], ..untouched("e2e-verity", 1) };
     let mut demo = Demo::of_options(EXAMPLE, options);
     let image = image().display().to_string();
@@ -48,9 +47,9 @@ fn a_block_that_has_changed_is_never_read() {
     assert!(demo.try_sh(HOST, &format!("cat {IDLE} 2>&1 > /dev/null")).1.contains("Input/output error"));
     assert_output(demo.run(&["status"]), 3, msg!("note-status-engines-unusable", hosts = "node1*"));
     assert_output(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-missing"));
-    let since = demo.invocation(HOST, "mariadb");
+    let invocation = demo.invocation(HOST, "mariadb");
     demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
-    assert_eq!(demo.invocation(HOST, "mariadb"), since, "what runs goes on");
+    assert_eq!(demo.invocation(HOST, "mariadb"), invocation, "what runs goes on");
     assert_output(demo.run(&["status"]), 3, msg!("note-status-engines-replaced"));
     demo.lab.kill(HOST).unwrap();
     demo.lab.start(HOST).unwrap();

@@ -1,5 +1,5 @@
 //! The examples on bare hosts whose systemd and C library are older than the image's. `offline.yaml` is in `bootstrap`,
-//! `services.yaml` in `further`, and the others in `rancher` and `kubernetes::workflows::bare`.
+//! `services.yaml` in `extra_packages`, and the others in `rancher` and `kubernetes::workflows::bare`.
 
 use lab::{Options, Release};
 
@@ -44,7 +44,7 @@ fn databases_are_deployed_backed_up_and_drilled() {
 }
 
 #[test]
-fn foundations_are_deployed() {
+fn presets_and_platform_examples_are_deployed() {
     for name in ["single", "five-node", "cloudpods-3", "cloudpods-4", "cloudpods-5", "rainbond-5.17", "dce-5"] {
         deploys(&on_debian_11(name, 0));
     }
@@ -54,27 +54,27 @@ fn foundations_are_deployed() {
 fn the_external_database_examples_are_deployed() {
     for name in ["rainbond-5.1-shared", "rainbond-5.1-split", "rainbond-5.17-external"] {
         let demo = on_debian_11(name, 1);
-        let keeper = demo.lab.hosts().last().unwrap();
+        let external_host = demo.lab.hosts().last().unwrap();
         // On bare hosts, only a second cluster can provide the external database.
-        let (theirs, password) = (demo.directory().join("keeper.yaml"), demo.directory().join("password"));
+        let (external_file, password) = (demo.directory().join("keeper.yaml"), demo.directory().join("password"));
         let spec = serde_json::json!({
             "ssh": { "keyFile": demo.lab.key_file() }, "engines": image(),
             "networks": [{ "name": "lan", "cidr": demo.lab.subnet().to_string() }],
-            "hosts": [{ "name": keeper.name, "address": keeper.address, "roles": ["control", "database"] }],
+            "hosts": [{ "name": external_host.name, "address": external_host.address, "roles": ["control", "database"] }],
             "database": { "single": {} },
         });
         let head = "apiVersion: quorate.dev/v1alpha1\nkind: Cluster\nmetadata: { name: keeper }";
-        std::fs::write(&theirs, format!("{head}\nspec: {spec}\n")).unwrap();
-        crate::support::Ended::from(demo.command_on(&theirs, &["apply", "--yes"]).output().unwrap()).expect(0);
+        std::fs::write(&external_file, format!("{head}\nspec: {spec}\n")).unwrap();
+        crate::support::Ended::from(demo.command_on(&external_file, &["apply", "--yes"]).output().unwrap()).expect(0);
         let serve = "printf '[mysqld]\\nversion = 5.7.44\\n' > /etc/mysql/mariadb.conf.d/99-keeper.cnf; systemctl restart mariadb; \
                      /opt/quorate/bin/mariadb -e \"GRANT ALL ON *.* TO rainbond IDENTIFIED BY 'of-the-keeper'\"";
-        demo.sh(&keeper.name, serve);
+        demo.sh(&external_host.name, serve);
         std::fs::write(&password, "of-the-keeper").unwrap();
         demo.edit("env: RAINBOND_DB_PASSWORD", &format!("file: {}", password.display()));
         let model::DatabaseMode::External { host, .. } = demo.cluster().database.unwrap().mode else {
             panic!("{name}")
         };
-        demo.edit(&host, &keeper.address.to_string());
+        demo.edit(&host, &external_host.address.to_string());
         deploys(&demo);
     }
 }

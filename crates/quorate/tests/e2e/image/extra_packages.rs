@@ -24,20 +24,20 @@ fn images(demo: &Demo) -> usize {
 }
 
 #[test]
-fn a_service_gets_its_packages_and_keeps_them() {
-    let [plain, own] = [image(), image_for("services", &[SERVICES])].map(|path| path.display().to_string());
+fn a_service_requires_an_image_with_its_packages() {
+    let [plain, extended] = [image(), image_for("services", &[SERVICES])].map(|path| path.display().to_string());
     for release in cases(std::iter::once(Release::Trixie).chain(is_full_suite().then_some(Release::Bullseye)), 1) {
         let demo = bare("e2e-bare-service", SERVICES, release);
         assert_output(demo.run(&["check", "--engines", &plain]), 0, msg!("engines-left-out", packages = "python3*"));
         assert_output(demo.run(&["check", "--hosts", "--engines", &plain]), 1, "--for");
-        demo.run(&["check", "--hosts", "--engines", &own]).expect(0);
+        demo.run(&["check", "--hosts", "--engines", &extended]).expect(0);
         assert_output(demo.run(&["apply", "--yes", "--engines", &plain]), 1, "--for");
-        demo.run(&["apply", "--yes", "--engines", &own]).expect(0);
+        demo.run(&["apply", "--yes", "--engines", &extended]).expect(0);
         demo.assert_plan_is_empty();
         let (status, page) = http_request(&format!("{}:80", demo.platform_vip()), "GET /", "Host: shop.example.com");
         assert!(status == 200 && page.contains("shop on node"), "{status} {page}");
-        let inside = "nsenter -m -t $(systemctl show -p MainPID --value quorate-service-shop)";
-        assert_eq!(demo.sh("node1", &format!("TZ=Asia/Shanghai {inside} date +%z")), "+0800\n");
+        let nsenter = "nsenter -m -t $(systemctl show -p MainPID --value quorate-service-shop)";
+        assert_eq!(demo.sh("node1", &format!("TZ=Asia/Shanghai {nsenter} date +%z")), "+0800\n");
         assert_output(
             demo.run(&["apply", "--yes", "--engines", &plain]),
             1,
@@ -76,16 +76,16 @@ fn the_bootstrap_endpoint_fails_over_by_dns() {
     assert_output(demo.run(&["plan", "--engines", image().to_str().unwrap()]), 1, "BIND");
     demo.run(&["apply", "--yes", "--from", &bundle]).expect(0);
     demo.assert_plan_is_empty();
-    let answer =
+    let resolve =
         |demo: &Demo| demo.try_sh("node3", &format!("/opt/quorate/bin/dig +short @{standby} bootstrap.example.com")).1;
-    assert_eq!(answer(&demo).trim(), primary);
+    assert_eq!(resolve(&demo).trim(), primary);
     demo.lab.kill("node1").unwrap();
-    eventually("the standby has the name", LIMIT, || answer(&demo).trim() == standby);
+    eventually("the standby has the name", LIMIT, || resolve(&demo).trim() == standby);
 }
 
 /// The hosts can install packages, which the client needs, but lack nfs-ganesha.
 #[test]
-fn the_export_is_served() {
+fn the_nfs_export_is_served_from_the_image() {
     let file = format!("{}    export: {{ vip: 10.88.0.106 }}\n", crate::storage::once::FILE);
     let demo = crate::storage::once::with_bricks("e2e-image-export", &file);
     demo.run(&["apply", "--yes", "--engines", image_for("export", &[&file]).to_str().unwrap()]).expect(0);

@@ -22,7 +22,6 @@ use crate::support::writer::Writer;
 use crate::support::{Demo, HOSTS, eventually, timed};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
-/// The alerts that count etcd's members.
 const MEMBERS: &str = "Etcd(NoMargin|Lost)";
 
 /// The engine image of a Debian release, built once per build of the binary.
@@ -44,8 +43,8 @@ fn built(name: &str, options: &[&str], files: &[&str]) -> PathBuf {
             std::fs::write(&file, text).unwrap();
             build.arg("--for").arg(file);
         }
-        let made = timed("engines build", || build.output()).unwrap();
-        assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+        let output = timed("engines build", || build.output()).unwrap();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     });
     assert!(std::fs::metadata(&path).unwrap().len() < 100_000_000, "an image is carried by hand");
     path
@@ -76,7 +75,7 @@ fn primary(demo: &Demo) -> &'static str {
 }
 
 #[test]
-fn hosts_that_install_nothing_get_everything_from_one_image() {
+fn bare_hosts_get_all_engines_from_one_image() {
     let mut demo = hosts("e2e-bare", EXAMPLE);
     demo.add_backups("schemas:", "backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:");
     demo.sh("node3", "mkdir /mnt/backup; ! command -v apt-get && ! command -v mariadbd && ! command -v etcd");
@@ -84,21 +83,21 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     let image = image.to_str().unwrap();
 
     // A truncated image is refused before any change.
-    let cut = demo.directory().join("cut.img");
+    let truncated = demo.directory().join("cut.img");
     let bytes = std::fs::read(image).unwrap();
-    std::fs::write(&cut, &bytes[..bytes.len() / 2]).unwrap();
-    let refused = demo.run(&["apply", "--yes", "--engines", cut.to_str().unwrap()]);
+    std::fs::write(&truncated, &bytes[..bytes.len() / 2]).unwrap();
+    let refused = demo.run(&["apply", "--yes", "--engines", truncated.to_str().unwrap()]);
     assert_ne!(refused.code, 0, "{}", refused.stdout);
     demo.sh("node1", "test ! -e /etc/quorate && test ! -e /var/lib/mysql");
 
-    let of_stranger = format!("spec:\n  engines: {{ image: {image}, signer: bm9ib2R5 }}\n");
-    demo.edit("spec:\n", &of_stranger);
+    let wrong_signer = format!("spec:\n  engines: {{ image: {image}, signer: bm9ib2R5 }}\n");
+    demo.edit("spec:\n", &wrong_signer);
     let refused = demo.run(&["apply", "--yes"]);
     assert!(refused.code != 0 && refused.stderr.says(msg!("note-engines-signer-wrong")), "{}", refused.stderr);
-    demo.edit(&of_stranger, "spec:\n");
+    demo.edit(&wrong_signer, "spec:\n");
     demo.sh("node1", "test ! -e /etc/quorate && test ! -e /var/lib/mysql");
 
-    an_unusable_opt_stops_all_hosts(&demo, image);
+    an_unusable_opt_directory_aborts_the_run_before_any_change(&demo, image);
     demo.run(&["apply", "--yes", "--engines", image]).expect(0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     assert_eq!(demo.status().code, 0);
@@ -145,7 +144,7 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     alerts.fires(MEMBERS, &[]);
 }
 
-fn an_unusable_opt_stops_all_hosts(demo: &Demo, image: &str) {
+fn an_unusable_opt_directory_aborts_the_run_before_any_change(demo: &Demo, image: &str) {
     // In the last case there is enough space, but unpacking runs out of inodes.
     for (options, why) in cases(
         [
@@ -170,16 +169,16 @@ fn a_live_cluster_changes_from_packages_to_an_image_and_back() {
     let demo = Demo::deployed_as("e2e-engines", EXAMPLE, HOSTS.len());
     let image = image();
     let neighbour = Neighbour::start(&demo, "node2", "--defaults-file");
-    let since = neighbour.invocation(&demo);
+    let invocation = neighbour.invocation(&demo);
     let writer = Writer::start(&demo);
     for (source, runs_in_image) in [(image.to_str().unwrap(), true), ("packages", false)] {
         demo.run(&["apply", "--yes", "--engines", source]).expect(0);
         assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]), "{source}");
         for host in HOSTS {
             for unit in ["etcd", "mariadb", "nginx", "keepalived"] {
-                let there = "/proc/$(systemctl show -p MainPID --value";
+                let process_dir = "/proc/$(systemctl show -p MainPID --value";
                 let (code, _) =
-                    demo.try_sh(host, &format!("test -e {there} {unit})/root/usr/share/quorate/image.json"));
+                    demo.try_sh(host, &format!("test -e {process_dir} {unit})/root/usr/share/quorate/image.json"));
                 assert_eq!(code == 0, runs_in_image, "{unit} on {host}");
             }
         }
@@ -191,7 +190,7 @@ fn a_live_cluster_changes_from_packages_to_an_image_and_back() {
     for host in HOSTS {
         written.assert_on(&demo, host);
     }
-    assert_eq!(neighbour.invocation(&demo), since);
+    assert_eq!(neighbour.invocation(&demo), invocation);
     neighbour.assert_unchanged(&demo);
 }
 
@@ -211,7 +210,7 @@ fn a_live_database_moves_to_newer_engines() {
     writer.write(20, Duration::from_secs(20));
 
     demo.edit(old, new);
-    let under_way = demo.spawn(&["upgrade", "--yes"]);
+    let upgrade = demo.spawn(&["upgrade", "--yes"]);
     eventually("a replica has the new version", Duration::from_secs(180), || {
         HOSTS.into_iter().any(|host| version(&demo, host) == "11.8.")
     });
@@ -220,7 +219,7 @@ fn a_live_database_moves_to_newer_engines() {
     demo.lab.kill(lost).unwrap();
     // Another member may be down for its own restart.
     writer.write(20, Duration::from_secs(90));
-    assert_ne!(under_way.wait_with_output().unwrap().status.code(), Some(0));
+    assert_ne!(upgrade.wait_with_output().unwrap().status.code(), Some(0));
     demo.lab.start(lost).unwrap();
     demo.apply().expect(0);
     writer.write(20, Duration::from_secs(20));
@@ -235,8 +234,8 @@ fn a_live_database_moves_to_newer_engines() {
         });
         eventually(&format!("{host} has applied every acknowledged write"), Duration::from_secs(30), || {
             let rows = sql(&demo, host, "SELECT v FROM platform.written");
-            let there: std::collections::BTreeSet<u64> = rows.lines().map(|v| v.parse().unwrap()).collect();
-            written.acknowledged.iter().all(|v| there.contains(v))
+            let present: std::collections::BTreeSet<u64> = rows.lines().map(|v| v.parse().unwrap()).collect();
+            written.acknowledged.iter().all(|v| present.contains(v))
         });
     }
 
@@ -255,12 +254,12 @@ fn a_live_database_moves_to_newer_engines() {
 fn galera_moves_from_packages_to(image: &str) {
     let demo = Demo::deployed("e2e-newer-galera");
     let writer = Writer::start(&demo);
-    let asked = demo.run(&["upgrade", "--engines", image]).expect(2);
-    let before = [asked.stdout, asked.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
+    let unconfirmed = demo.run(&["upgrade", "--engines", image]).expect(2);
+    let before = [unconfirmed.stdout, unconfirmed.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(before.says(msg!("note-engines-no-way-back")), "it is said before the question: {before}");
-    let done = demo.run(&["upgrade", "--yes", "--engines", image]).expect(0);
-    let said = [done.stdout, done.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(said.says(msg!("note-engines-no-copies")) && said.says(msg!("note-engines-no-way-back")), "{said}");
+    let result = demo.run(&["upgrade", "--yes", "--engines", image]).expect(0);
+    let output = [result.stdout, result.stderr].concat().split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(output.says(msg!("note-engines-no-copies")) && output.says(msg!("note-engines-no-way-back")), "{output}");
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
     assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);

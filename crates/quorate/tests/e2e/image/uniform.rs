@@ -15,7 +15,7 @@ const SERVICE: &str = r#"  services:
         secrets: [{ name: key }]
 "#;
 
-/// Links from /etc into places that an image hides, and a library that must not be loaded.
+/// Creates symlinks from /etc into directories that an image hides, and a library that must not be loaded.
 const CUSTOMIZE: &str = "set -e
     mkdir -p /run/systemd/resolve /usr/share/ca-certificates /etc/ssl/certs /opt/site/pki /usr/local/lib
     echo 'nameserver 127.0.0.1' > /run/systemd/resolve/stub-resolv.conf
@@ -36,7 +36,7 @@ fn mismatches(report: &Value) -> Vec<&str> {
 }
 
 #[test]
-fn hosts_that_differ_run_the_same_engines_and_accounts() {
+fn time_zones_and_uids_are_uniform_on_differently_configured_hosts() {
     let file = model::preset(model::Preset::ThreeNode).to_owned() + SERVICE;
     let demo = Demo::of_options(&file, Options { bare: true, release: Release::Trixie, ..options("e2e-uniform", 3) });
     demo.sh("node1", "ln -sf /usr/share/zoneinfo/Europe/Berlin /etc/localtime; useradd --system other");

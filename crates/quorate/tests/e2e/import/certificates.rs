@@ -34,8 +34,8 @@ fn connect(login: &ExternalServer, ca: &str, checks_name: bool) -> Result<Conn, 
 
 #[track_caller]
 fn assert_rejected(result: Result<Conn, ExternalError>, expected: &str) {
-    let trouble = result.err();
-    assert!(matches!(&trouble, Some(ExternalError::Certificate { cause, .. }) if cause == expected), "{trouble:?}");
+    let error = result.err();
+    assert!(matches!(&error, Some(ExternalError::Certificate { cause, .. }) if cause == expected), "{error:?}");
 }
 
 /// A value of more than one packet passes in both directions, and the server sees the end of the session.
@@ -51,7 +51,7 @@ fn assert_session_works(server: &SqlServer, mut session: Conn) {
 }
 
 #[test]
-fn the_generated_certificate_of_mysql_has_a_ca_but_no_name() {
+fn mysqls_generated_certificate_passes_the_ca_check_but_not_the_name_check() {
     let server = SqlServer::on_loopback(MYSQL_8_4, &["--max-allowed-packet=64M"]);
     let (login, ca) = (create_account(&server), fs::read_to_string(server.data().join("ca.pem")).unwrap());
     assert_rejected(connect(&login, &new_ca().pem(), false), "untrusted");

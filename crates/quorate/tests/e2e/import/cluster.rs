@@ -1,4 +1,4 @@
-//! The cluster that receives an import: its commands, and what its servers hold.
+//! The target cluster of an import: runs its commands and reads its servers' data.
 
 use std::process::Child;
 use std::time::{Duration, Instant};
@@ -42,15 +42,15 @@ impl Cluster {
         Self { demo, writer: writer.to_owned() }
     }
 
-    /// Starts `quorate db WORDS --json`.
-    pub fn spawn(&self, words: &[&str]) -> Child {
-        let words = [&["db"], words, &["--json"]].concat();
-        self.demo.command(&words).env("SOURCE_PASSWORD", ROOT_PASSWORD).spawn().unwrap()
+    /// Starts `quorate db ARGS --json`.
+    pub fn spawn(&self, args: &[&str]) -> Child {
+        let args = [&["db"], args, &["--json"]].concat();
+        self.demo.command(&args).env("SOURCE_PASSWORD", ROOT_PASSWORD).spawn().unwrap()
     }
 
     #[track_caller]
-    pub fn run(&self, words: &[&str]) -> Ended {
-        finish(self.spawn(words), &words.join(" "))
+    pub fn run(&self, args: &[&str]) -> Ended {
+        finish(self.spawn(args), &args.join(" "))
     }
 
     pub fn spawn_import(&self, origin: &str, options: &[&str]) -> Child {
@@ -79,7 +79,7 @@ impl Cluster {
         status_of(self.run(&["import", "--status"]))
     }
 
-    /// Without the one that keeps the record of the last import.
+    /// All schemas except `quorate`, which stores the record of the last import.
     pub fn schemas(&self) -> Vec<String> {
         self.query("SHOW DATABASES WHERE `Database` <> 'quorate'")
     }
@@ -103,7 +103,8 @@ impl Cluster {
         });
     }
 
-    /// The binary log alone keeps the staged tables equal. A comparison of the tables would repair them, and hide a fault.
+    /// Asserts that the binary log alone keeps the staged tables equal. A table comparison by the import would repair
+    /// them, and hide a bug.
     #[track_caller]
     pub fn assert_follows(&self, source: &Source, workload: &Workload) {
         self.catch_up(source, workload);
@@ -177,7 +178,7 @@ impl Cluster {
         assert_eq!(programs, [event, "greet", "with_tax", "stamp", "after_stamp", "record"]);
     }
 
-    /// No host keeps staged data, a worker or the source's password.
+    /// Asserts that no host keeps staged data, a worker or the source's password.
     #[track_caller]
     pub fn assert_no_traces(&self) {
         const TRACES: &str = "find /etc/systemd /run/systemd/units -name '*quorate-import*'; \
@@ -186,14 +187,14 @@ impl Cluster {
         for host in self.demo.lab.hosts() {
             let deadline = Instant::now() + LIMIT / 2;
             let traces = || self.demo.lab.exec(&host.name, &["sh", "-c", TRACES, "sh", ROOT_PASSWORD]).unwrap().stdout;
-            while let Some(left) = Some(traces()).filter(|left| !left.is_empty()) {
-                assert!(Instant::now() < deadline, "{}: {left}", host.name);
+            while let Some(leftovers) = Some(traces()).filter(|leftovers| !leftovers.is_empty()) {
+                assert!(Instant::now() < deadline, "{}: {leftovers}", host.name);
                 std::thread::sleep(Duration::from_millis(500));
             }
         }
     }
 
-    /// Every member has these rows, by the test's comparison and by Quorate's.
+    /// Asserts that every member has these rows, by the test's comparison and by Quorate's.
     #[track_caller]
     pub fn assert_replicated(&self, contents: &Contents) {
         self.demo.wait_for_recovery("the cluster is healthy");
@@ -214,12 +215,12 @@ pub fn finish(mut child: Child, name: &str) -> Ended {
         }
     });
     child.kill().unwrap();
-    let ended = Ended::from(child.wait_with_output().unwrap());
+    let result = Ended::from(child.wait_with_output().unwrap());
     assert!(
-        ended.code >= 0 && !format!("{}{}", ended.stdout, ended.stderr).contains(ROOT_PASSWORD),
-        "{name}: {ended:?}"
+        result.code >= 0 && !format!("{}{}", result.stdout, result.stderr).contains(ROOT_PASSWORD),
+        "{name}: {result:?}"
     );
-    ended
+    result
 }
 
 /// Kills a command that must still be running.
@@ -230,6 +231,6 @@ pub fn kill(mut child: Child) {
 }
 
 #[track_caller]
-pub fn status_of(ended: Ended) -> Status {
-    serde_json::from_value(ended.expect(0).json()).unwrap()
+pub fn status_of(result: Ended) -> Status {
+    serde_json::from_value(result.expect(0).json()).unwrap()
 }

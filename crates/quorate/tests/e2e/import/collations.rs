@@ -56,7 +56,7 @@ fn argument<'c>(check: &'c Check, code: &str, name: &str) -> &'c str {
 }
 
 #[test]
-fn text_stays_comparable_for_every_client() {
+fn text_comparisons_match_mysql_for_every_client_collation() {
     let source = SqlServer::on_loopback(MYSQL_8_0, &["--character-set-server=utf8mb4"]);
     source.execute(SCHEMA.split(';').chain([PROCEDURE]));
     assert_results(&source, &["utf8mb4"]);
@@ -65,9 +65,10 @@ fn text_stays_comparable_for_every_client() {
     let clients = ["utf8mb4", "utf8mb4 COLLATE utf8mb4_unicode_ci", "utf8mb4 COLLATE utf8mb4_uca1400_nopad_ai_ci"];
 
     let (login, target) = (source.as_source("mover", "secret"), server.as_target());
-    let ask = |request| handle_request_for(&server.as_target(), request, &|| false).unwrap();
+    let send = |request| handle_request_for(&server.as_target(), request, &|| false).unwrap();
     let options = Options { once: true, skip_accounts: true, ..Options::default() };
-    let check = || match ask(ImportRequest::Check { origin: Origin::Server(login.clone()), options: options.clone() }) {
+    let check = || match send(ImportRequest::Check { origin: Origin::Server(login.clone()), options: options.clone() })
+    {
         ImportReply::Checked(check) => check,
         other => panic!("{other:?}"),
     };
@@ -79,11 +80,11 @@ fn text_stays_comparable_for_every_client() {
     let after = format!("{:?}", check().findings);
     assert!(!after.contains("sql_mode: ") && !after.contains("fractional-seconds"), "{after}");
 
-    let begun = ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options });
-    let ImportReply::Status { status: Some(status), .. } = begun else { panic!("{begun:?}") };
+    let reply = send(ImportRequest::Begin { origin: Origin::Server(login.clone()), options });
+    let ImportReply::Status { status: Some(status), .. } = reply else { panic!("{reply:?}") };
     std::thread::spawn(move || serve(&target, &status.id, Some(&login)));
     eventually("the import is done", LIMIT, || {
-        let ImportReply::Status { status: Some(status), .. } = ask(ImportRequest::Status) else { panic!("no status") };
+        let ImportReply::Status { status: Some(status), .. } = send(ImportRequest::Status) else { panic!("no status") };
         assert_eq!(status.error, None);
         status.phase == Phase::Done
     });

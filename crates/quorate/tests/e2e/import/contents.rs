@@ -28,7 +28,7 @@ pub trait Sql {
 pub struct Contents(pub BTreeMap<String, Vec<String>>);
 
 impl Contents {
-    /// Of the fixture's schemas, by `SCHEMA.TABLE`.
+    /// Reads the fixture's schemas, keyed by `SCHEMA.TABLE`.
     pub fn read(server: &impl Sql) -> Self {
         let tables = SCHEMAS.iter().flat_map(|schema| {
             Self::of_schema(server, schema).0.into_iter().map(move |(table, rows)| (format!("{schema}.{table}"), rows))
@@ -36,7 +36,7 @@ impl Contents {
         Self(tables.collect())
     }
 
-    /// By the table's name alone.
+    /// Reads one schema, keyed by table name.
     pub fn of_schema(server: &impl Sql, schema: &str) -> Self {
         let columns = server.query(&format!(
             "SELECT table_name, column_name, data_type FROM information_schema.columns \
@@ -78,7 +78,7 @@ fn exact_value(column: &str, kind: &str) -> String {
     match kind {
         // The text of a FLOAT is rounded to six digits.
         "float" => format!("{column} + 0e0"),
-        // The index tells an invalid value from an empty one.
+        // The index distinguishes an invalid value from an empty one.
         "bit" | "enum" | "set" => format!("CAST({column} + 0 AS UNSIGNED), HEX({column})"),
         // The hex of a large value would exceed `max_allowed_packet`.
         _ => format!("IF(LENGTH({column}) > 300, SHA2({column}, 256), HEX(CAST({column} AS BINARY)))"),

@@ -92,8 +92,8 @@ impl Servers {
 
         let (target, login) = (self.server.as_target(), self.source.as_source("importer", PASSWORD));
         let options = Options { schemas: vec!["shop".to_owned()], once: true, ..Options::default() };
-        let begun = self.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).unwrap();
-        let ImportReply::Status { status: Some(status), .. } = begun else { panic!("{begun:?}") };
+        let reply = self.ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).unwrap();
+        let ImportReply::Status { status: Some(status), .. } = reply else { panic!("{reply:?}") };
         std::thread::spawn(move || serve(&target, &status.id, Some(&login)));
         eventually("the import is done", LIMIT, || match self.ask(ImportRequest::Status).unwrap() {
             ImportReply::Status { status: Some(status), .. } => {

@@ -38,7 +38,7 @@ fn load(cluster: &Cluster, path: &Path, options: &[&str]) -> Ended {
     cluster.run(&[&["import", "--yes", "--dump", path.to_str().unwrap()], options].concat())
 }
 
-/// Compressed files are cut in the middle. A plain one is also cut between two statements.
+/// Every file is truncated in the middle. An uncompressed one is also truncated between two statements.
 fn truncated_copies_are_refused(cluster: &Cluster, path: &Path) {
     let (bytes, schemas) = (fs::read(path).unwrap(), cluster.schemas());
     let between_statements = bytes.windows(16).rposition(|window| window == b"\nUNLOCK TABLES;\n").map(|at| at + 16);
@@ -46,10 +46,10 @@ fn truncated_copies_are_refused(cluster: &Cluster, path: &Path) {
     for length in between_statements.filter(|_| is_plain).into_iter().chain([bytes.len() / 2]) {
         let truncated = path.with_file_name("truncated").with_extension(path.extension().unwrap());
         fs::write(&truncated, &bytes[..length]).unwrap();
-        let ended = load(cluster, &truncated, &[]);
+        let result = load(cluster, &truncated, &[]);
         let reason =
             ["cut-stream", "cut-statement", "no-trailer"].map(|code| msg!(&format!("note-import-dump-{code}")));
-        assert!(ended.code > 0 && reason.iter().any(|reason| ended.stderr.says(reason)), "{ended:?}");
+        assert!(result.code > 0 && reason.iter().any(|reason| result.stderr.says(reason)), "{result:?}");
         assert_eq!(cluster.schemas(), schemas);
     }
 }

@@ -14,22 +14,22 @@ use crate::support::sql_server::MYSQL_8_0;
 use crate::support::{Demo, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
-/// Three of these are far less than the source's data, so the copy is unfinished at each fault.
+/// Three steps are far less than the source's data, so the copy is unfinished at each fault.
 const STEP_MEGABYTES: i64 = 8;
 
 fn deploy(name: &str) -> (Cluster, Source, Link) {
     let demo = Demo::deployed_as(name, EXAMPLE, HOSTS.len());
     let source = Source::start(MYSQL_8_0, demo.lab.operator());
     source.add_bulk();
-    let (primary, link) = (demo.pair().0, Link::to(source.server.address));
-    (Cluster::new(demo, &primary), source, link)
+    let (primary, relay) = (demo.pair().0, Link::to(source.server.address));
+    (Cluster::new(demo, &primary), source, relay)
 }
 
 /// Powers the primary's host off, and on again once another host has taken over.
-fn lose_primary(cluster: &mut Cluster, link: &Link) {
+fn lose_primary(cluster: &mut Cluster, relay: &Link) {
     let lost = cluster.writer.clone();
     cluster.demo.lab.kill(&lost).unwrap();
-    link.open();
+    relay.open();
     eventually("another host is the primary", LIMIT, || {
         cluster.writer = cluster.demo.db_status()["primary"].as_str().unwrap_or(&lost).to_owned();
         cluster.writer != lost
@@ -44,33 +44,33 @@ fn await_failover_capacity(cluster: &mut Cluster) {
 
 #[test]
 fn killing_the_cli_the_source_or_the_primary_loses_nothing() {
-    let (mut cluster, mut source, link) = deploy("e2e-import-faults");
+    let (mut cluster, mut source, relay) = deploy("e2e-import-faults");
     let workload = Workload::start(&source);
 
-    link.limit(STEP_MEGABYTES);
-    let command = cluster.spawn_import(&link.origin(), &[]);
-    link.wait_for_limit();
+    relay.limit(STEP_MEGABYTES);
+    let command = cluster.spawn_import(&relay.origin(), &[]);
+    relay.wait_for_limit();
     kill(command);
-    link.limit(STEP_MEGABYTES);
-    link.wait_for_limit();
+    relay.limit(STEP_MEGABYTES);
+    relay.wait_for_limit();
     source.server.kill();
-    link.limit(STEP_MEGABYTES);
+    relay.limit(STEP_MEGABYTES);
     source.restart();
-    link.wait_for_limit();
+    relay.wait_for_limit();
     let copying = cluster.status();
     assert_eq!(copying.phase, Phase::Copying);
     await_failover_capacity(&mut cluster);
-    lose_primary(&mut cluster, &link);
+    lose_primary(&mut cluster, &relay);
     // The new primary continues without any command.
     cluster.catch_up(&source, &workload);
-    assert_eq!(cluster.import_until_following(&link.origin(), &[]).id, copying.id);
+    assert_eq!(cluster.import_until_following(&relay.origin(), &[]).id, copying.id);
 
     source.server.kill();
     eventually("the import reports the lost source", LIMIT, || cluster.status().error.is_some());
     source.restart();
     cluster.catch_up(&source, &workload);
     await_failover_capacity(&mut cluster);
-    lose_primary(&mut cluster, &link);
+    lose_primary(&mut cluster, &relay);
     cluster.assert_follows(&source, &workload);
 
     await_failover_capacity(&mut cluster);
@@ -80,9 +80,9 @@ fn killing_the_cli_the_source_or_the_primary_loses_nothing() {
         assert!(Instant::now() < deadline, "{:?}", cluster.status());
         std::thread::sleep(Duration::from_millis(2));
     }
-    link.limit(0);
+    relay.limit(0);
     assert_eq!(cluster.status().phase, Phase::CuttingOver);
-    lose_primary(&mut cluster, &link);
+    lose_primary(&mut cluster, &relay);
     assert_eq!(status_of(finish(command, "cutover")).phase, Phase::Done);
     let (_, contents) = cluster.cut_over(&source, &workload, &[]);
     cluster.assert_replicated(&contents);
@@ -90,23 +90,23 @@ fn killing_the_cli_the_source_or_the_primary_loses_nothing() {
 }
 
 #[test]
-fn an_abort_leaves_nothing_and_a_lost_source_can_be_replaced_by_its_copy() {
-    let (mut cluster, mut source, link) = deploy("e2e-import-abort");
+fn an_abort_cleans_up_and_a_cutover_works_without_the_source() {
+    let (mut cluster, mut source, relay) = deploy("e2e-import-abort");
     let (workload, schemas) = (Workload::start(&source), cluster.schemas());
-    link.limit(STEP_MEGABYTES);
-    let command = cluster.spawn_import(&link.origin(), &[]);
-    link.wait_for_limit();
+    relay.limit(STEP_MEGABYTES);
+    let command = cluster.spawn_import(&relay.origin(), &[]);
+    relay.wait_for_limit();
     // An incomplete copy is never published.
     cluster.run(&["cutover", "--source-lost", "--yes"]).expect(1);
-    link.limit(STEP_MEGABYTES);
+    relay.limit(STEP_MEGABYTES);
     assert_eq!(status_of(cluster.run(&["import", "--abort", "--yes"])).phase, Phase::Aborted);
     finish(command, "the aborted import").expect(1);
     cluster.assert_no_traces();
     assert_eq!(cluster.schemas(), schemas);
     workload.assert_writes();
 
-    link.open();
-    cluster.import_until_following(&link.origin(), &[]);
+    relay.open();
+    cluster.import_until_following(&relay.origin(), &[]);
     cluster.catch_up(&source, &workload);
     await_failover_capacity(&mut cluster);
     let paused = workload.pause();

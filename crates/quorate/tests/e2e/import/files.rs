@@ -32,15 +32,15 @@ CREATE FUNCTION id_of(wanted varchar(40)) RETURNS int READS SQL DATA RETURN (SEL
 pub fn load(server: &SqlServer, schema: &str, file: &[u8]) -> Result<String, String> {
     let (selection, mut batches) = (Selection { default_schema: Some(schema.into()), ..Selection::default() }, vec![]);
     let summary = dump::read(&mut dump::decompress(file).unwrap(), &selection, &mut |it| batches.push(it)).unwrap();
-    let ask = |request| handle_request_for(&server.as_target(), request, &|| false);
+    let send = |request| handle_request_for(&server.as_target(), request, &|| false);
     let origin = Origin::Dump { name: "shop.sql".into(), catalog: Box::new(summary.catalog) };
-    let begun = ask(ImportRequest::Begin { origin, options: Options::default() }).unwrap();
-    let ImportReply::Status { status: Some(status), .. } = begun else { panic!("{begun:?}") };
-    ask(ImportRequest::Dump(DumpRequest::Open { id: status.id.clone() })).unwrap();
+    let reply = send(ImportRequest::Begin { origin, options: Options::default() }).unwrap();
+    let ImportReply::Status { status: Some(status), .. } = reply else { panic!("{reply:?}") };
+    send(ImportRequest::Dump(DumpRequest::Open { id: status.id.clone() })).unwrap();
     let inserted = batches.into_iter().zip(0..).try_for_each(|(batch, number)| {
-        ask(ImportRequest::Dump(DumpRequest::Insert { number, batch: Box::new(batch) })).map(drop)
+        send(ImportRequest::Dump(DumpRequest::Insert { number, batch: Box::new(batch) })).map(drop)
     });
-    let closed = ask(ImportRequest::Dump(DumpRequest::Close { rows: summary.rows }));
+    let closed = send(ImportRequest::Dump(DumpRequest::Close { rows: summary.rows }));
     let outcome = inserted.and(closed).map(|_| status.id.clone()).map_err(|error| format!("{error:?}"));
     if outcome.is_err() {
         finish(server, status.id, Order::Abort, Phase::Aborted);
@@ -52,9 +52,9 @@ pub fn publish(server: &SqlServer, id: String) {
     finish(server, id, Order::Publish, Phase::Done);
 }
 
-fn finish(server: &SqlServer, id: String, order: Order, phase: Phase) {
+fn finish(server: &SqlServer, id: String, command: Order, phase: Phase) {
     let target = server.as_target();
-    handle_request_for(&target, ImportRequest::Order { id: id.clone(), order }, &|| false).unwrap();
+    handle_request_for(&target, ImportRequest::Order { id: id.clone(), order: command }, &|| false).unwrap();
     std::thread::spawn(move || serve(&target, &id, None));
     eventually("the import ends", LIMIT, || {
         let reply = handle_request_for(&server.as_target(), ImportRequest::Status, &|| false).unwrap();
@@ -89,7 +89,7 @@ fn a_script_in_utf16_has_the_same_effect_as_on_mysql() {
     assert!(error.contains("import-dump-rows-rejected"), "{error}");
 }
 
-/// Repeated keys, and values that do not fit their columns exactly.
+/// Duplicate keys, and values that do not fit their columns exactly.
 const INEXACT: &str = "SET time_zone = '+08:00';
 CREATE TABLE tags (id int PRIMARY KEY AUTO_INCREMENT, name varchar(9) UNIQUE, uses int DEFAULT 7);
 INSERT INTO tags SET name = 'a', uses = 1;
@@ -106,7 +106,7 @@ INSERT INTO rounded VALUES (1.005, '2024-01-01 23:59:59.7', '2024-01-01 10:00:00
 ";
 
 #[test]
-fn repeated_keys_and_rounded_values_end_as_on_mysql_or_are_refused() {
+fn duplicate_keys_and_rounded_values_match_mysql_or_are_refused() {
     let server = SqlServer::on_loopback(Engine::MariaDb, &["--character-set-server=utf8mb4"]);
     let mysql = SqlServer::on_loopback(MYSQL_8_0, &[]);
     let mut session = mysql.root().unwrap();

@@ -12,12 +12,12 @@ use crate::support::sql_server::{Engine, MYSQL_8_0};
 use crate::support::{Demo, HOSTS, eventually};
 
 fn await_another_writer(cluster: &mut Cluster) {
-    let former = cluster.writer.clone();
-    let other = HOSTS.into_iter().find(|host| *host != former).unwrap();
+    let previous = cluster.writer.clone();
+    let other = HOSTS.into_iter().find(|host| *host != previous).unwrap();
     eventually("another member is the writer", LIMIT, || {
         let writer = Member(&cluster.demo, other).try_query("SELECT host FROM quorate.writer");
-        cluster.writer = writer.ok().and_then(|mut rows| rows.pop()).unwrap_or_else(|| former.clone());
-        cluster.writer != former
+        cluster.writer = writer.ok().and_then(|mut rows| rows.pop()).unwrap_or_else(|| previous.clone());
+        cluster.writer != previous
     });
 }
 
@@ -35,16 +35,16 @@ fn every_member_gets_all_tables_although_the_writer_changes() {
         cluster.import_until_following(&source.origin(), &[]);
         cluster.assert_follows(&source, &workload);
 
-        let former = cluster.writer.clone();
+        let previous = cluster.writer.clone();
         if is_graceful {
-            cluster.demo.run(&["node", "drain", &former]).expect(0);
+            cluster.demo.run(&["node", "drain", &previous]).expect(0);
             await_another_writer(&mut cluster);
-            cluster.demo.run(&["node", "undrain", &former]).expect(0);
+            cluster.demo.run(&["node", "undrain", &previous]).expect(0);
         } else {
-            assert_eq!(cluster.status().worker.unwrap().0, former);
-            cluster.demo.lab.kill(&former).unwrap();
+            assert_eq!(cluster.status().worker.unwrap().0, previous);
+            cluster.demo.lab.kill(&previous).unwrap();
             await_another_writer(&mut cluster);
-            cluster.demo.lab.start(&former).unwrap();
+            cluster.demo.lab.start(&previous).unwrap();
         }
         cluster.assert_follows(&source, &workload);
 

@@ -1,4 +1,4 @@
-//! Seeded schemas whose meaning depends on the time zone, and what a client can observe of them.
+//! Seeded random schemas that depend on the time zone, and the query results that clients see.
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -7,7 +7,7 @@ use super::contents::{Contents, Sql};
 
 pub struct Zone {
     pub name: &'static str,
-    /// The same for a server without zone files.
+    /// The equivalent POSIX TZ rule, for a server without zone files.
     pub rule: &'static str,
     /// The lowest TIMESTAMP, which is invalid if it is converted in the wrong direction.
     lowest: &'static str,
@@ -116,7 +116,7 @@ impl Generator {
     #[track_caller]
     pub fn assert_intact(&self, server: &impl Sql, schema: &str) {
         let tables: Vec<_> = self.tables.iter().map(|(table, _)| format!("{schema}.{table}")).collect();
-        let answers = server.query(&format!("SET time_zone = DEFAULT; CHECK TABLE {} EXTENDED", tables.join(", ")));
-        assert!(answers.len() == TABLES && answers.iter().all(|line| line.ends_with("status\tOK")), "{answers:#?}");
+        let results = server.query(&format!("SET time_zone = DEFAULT; CHECK TABLE {} EXTENDED", tables.join(", ")));
+        assert!(results.len() == TABLES && results.iter().all(|line| line.ends_with("status\tOK")), "{results:#?}");
     }
 }

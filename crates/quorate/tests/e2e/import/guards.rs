@@ -1,4 +1,4 @@
-//! A cutover is cancelled while the source could still change, between two real servers without hosts.
+//! A cutover is cancelled while the source could still change. Uses two real servers and no hosts.
 
 use host_import::{handle_request_for, serve};
 use mysql::prelude::Queryable;
@@ -20,7 +20,7 @@ pub struct Import {
 }
 
 impl Import {
-    /// The source has `FIXTURE`.
+    /// Starts both servers, and loads `FIXTURE` into the source.
     pub fn new(engine: Engine) -> Self {
         let mut source = SqlServer::initialize(engine, std::net::Ipv4Addr::LOCALHOST);
         source.restart(&[
@@ -64,12 +64,12 @@ impl Import {
         self.ask(ImportRequest::Status)
     }
 
-    pub fn order(&self, order: Order) {
-        self.ask(ImportRequest::Order { id: self.status().id, order });
+    pub fn order(&self, command: Order) {
+        self.ask(ImportRequest::Order { id: self.status().id, order: command });
     }
 
-    pub fn carry_out(&self, order: Order) -> Status {
-        self.order(order);
+    pub fn carry_out(&self, command: Order) -> Status {
+        self.order(command);
         self.await_order()
     }
 
@@ -116,7 +116,7 @@ fn a_prepared_transaction_cancels_the_cutover() {
 #[test]
 fn a_replica_is_refused_and_minimal_row_images_keep_generated_columns_current() {
     let import = Import::following(Engine::MariaDb);
-    // The applier alone connects to nothing.
+    // Starting only the SQL thread opens no connection.
     import.source.execute(["CHANGE MASTER TO MASTER_HOST = 'peer.invalid'", "START SLAVE SQL_THREAD"]);
     import.assert_cancelled("import-job-source-replicates");
     import.source.execute(["STOP SLAVE"]);
@@ -124,7 +124,7 @@ fn a_replica_is_refused_and_minimal_row_images_keep_generated_columns_current() 
 }
 
 #[test]
-fn an_account_that_would_lose_access_since_the_check_cancels_the_cutover_once() {
+fn a_new_account_that_would_lose_access_cancels_the_cutover_once() {
     let import = Import::new(MYSQL_8_0);
     import.follow_with(Options::default());
     import.source.execute(["CREATE USER late IDENTIFIED BY 'secret'", "GRANT SELECT ON shop.* TO late"]);
@@ -134,7 +134,7 @@ fn an_account_that_would_lose_access_since_the_check_cancels_the_cutover_once() 
 }
 
 #[test]
-fn a_table_whose_index_a_client_in_another_zone_has_written_is_copied_again() {
+fn a_table_with_an_index_written_in_another_time_zone_is_copied_again() {
     let import = Import::new(MYSQL_8_0);
     let table = "CREATE TABLE shop.days (id INT PRIMARY KEY, at TIMESTAMP NULL, day DATE AS (DATE(at)), KEY (day))";
     import.source.execute([table]);
@@ -150,7 +150,7 @@ fn a_table_whose_index_a_client_in_another_zone_has_written_is_copied_again() {
 }
 
 #[test]
-fn a_stopped_channel_must_have_applied_everything_and_its_peer_is_named() {
+fn a_stopped_replication_channel_must_be_caught_up_and_its_peer_is_reported() {
     let import = Import::following(Engine::MariaDb);
     let mut peer = SqlServer::initialize(Engine::MariaDb, std::net::Ipv4Addr::LOCALHOST);
     peer.restart(&["--log-bin=bin", "--server-id=8", "--binlog-format=ROW"]);
@@ -176,6 +176,6 @@ fn a_stopped_channel_must_have_applied_everything_and_its_peer_is_named() {
     await_channel("Exec_Master_Log_Pos");
     import.assert_published(&[(1, 4), (2, 10)]);
     let notes = import.status().outcome.notes;
-    let named = notes.iter().find(|note| note.code == "import-job-writable-peer");
-    assert_eq!(named.map(|note| &note.args["peers"]), Some(&peer.address.to_string()), "{notes:?}");
+    let peer_note = notes.iter().find(|note| note.code == "import-job-writable-peer");
+    assert_eq!(peer_note.map(|note| &note.args["peers"]), Some(&peer.address.to_string()), "{notes:?}");
 }

@@ -1,4 +1,4 @@
-//! Snapshots are exact and do not hold up the source's writers, between two real servers without hosts.
+//! Snapshots are exact and do not block the source's writers. Uses two real servers and no hosts.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -23,7 +23,7 @@ const MANUAL: Order = Order::ManualCutover { verify_all: false };
 
 struct Writer {
     is_stopped: Arc<AtomicBool>,
-    /// Returns the longest write.
+    /// Returns the duration of the slowest write.
     thread: JoinHandle<Duration>,
 }
 
@@ -68,7 +68,7 @@ fn seem_busy(server: &SqlServer) -> mysql::Conn {
     session
 }
 
-/// Returns the statement that ends the query.
+/// Returns the statement that kills the query.
 fn start_long_query(server: &SqlServer) -> String {
     let mut session = server.root().unwrap();
     let id = session.connection_id();
@@ -149,14 +149,14 @@ fn a_managed_source_is_followed_and_cut_over_once_its_writes_have_stopped() {
     import.follow();
     writer.stop();
 
-    // The lock on `items` is granted, and must be given up because the one on `ledger` is not.
-    let mut open = source.root().unwrap();
-    ["BEGIN", ENTRY].into_iter().for_each(|statement| open.query_drop(statement).unwrap());
+    // The lock on `items` is granted, and must be released because the lock on `ledger` is not.
+    let mut session = source.root().unwrap();
+    ["BEGIN", ENTRY].into_iter().for_each(|statement| session.query_drop(statement).unwrap());
     let (kills, writer) =
         (executed(source, "kill"), Writer::start(source, "UPDATE shop.items SET price = price + 1", 5));
     import.order(Order::Verify);
     eventually("the worker gives up a lock", LIMIT, || executed(source, "kill") > kills);
-    open.query_drop("COMMIT").unwrap();
+    session.query_drop("COMMIT").unwrap();
     assert_eq!(import.await_order().error, None);
     writer.stop();
     drop(busy);
@@ -164,18 +164,18 @@ fn a_managed_source_is_followed_and_cut_over_once_its_writes_have_stopped() {
     let heartbeat = "SET binlog_format = STATEMENT; \
          INSERT INTO mysql.rds_heartbeat2(id, value) values (1, 1) ON DUPLICATE KEY UPDATE value = value + 1";
     let (heartbeat, writer) = (Writer::start(source, heartbeat, 200), Writer::start(source, ENTRY, 500));
-    let assert_cancelled = |order, code: &str| {
-        let status = import.carry_out(order);
+    let assert_cancelled = |command, code: &str| {
+        let status = import.carry_out(command);
         assert_eq!((status.phase, status.error.map(|error| error.code).as_deref()), (Phase::Following, Some(code)));
     };
     assert_cancelled(CUTOVER, "import-job-cannot-freeze");
     assert_cancelled(MANUAL, "import-job-writes-continue");
     writer.stop();
 
-    ["BEGIN", ENTRY].into_iter().for_each(|statement| open.query_drop(statement).unwrap());
+    ["BEGIN", ENTRY].into_iter().for_each(|statement| session.query_drop(statement).unwrap());
     assert_cancelled(MANUAL, "import-job-open-transaction");
     assert_eq!(import.carry_out(Order::Verify).error, None);
-    open.query_drop("COMMIT").unwrap();
+    session.query_drop("COMMIT").unwrap();
     let status = import.carry_out(MANUAL);
     heartbeat.stop();
     assert_exact(&import, &status);

@@ -1,4 +1,5 @@
-//! Imports and restores outside UTC are compared with their source, independently of Quorate's own verification.
+//! Imports and restores in time zones other than UTC are compared with their source, independently of Quorate's own
+//! verification.
 
 use std::fs::File;
 use std::net::Ipv4Addr;
@@ -29,35 +30,35 @@ fn start_server(engine: Engine, address: Ipv4Addr, zone: &Zone) -> SqlServer {
 }
 
 #[test]
-fn a_followed_import_keeps_its_meaning() {
+fn a_live_import_preserves_time_zone_dependent_values() {
     for (engine, zone) in [(Engine::MariaDb, &BERLIN), (MYSQL_8_0, &SHANGHAI)] {
         let [source, server] = [engine, Engine::MariaDb].map(|engine| start_server(engine, Ipv4Addr::LOCALHOST, zone));
         let mut generator = Generator::new(zone);
         generator.create(&source);
-        let ask = |request| match handle_request_for(&server.as_target(), request, &|| false).unwrap() {
+        let send = |request| match handle_request_for(&server.as_target(), request, &|| false).unwrap() {
             ImportReply::Status { status: Some(status), .. } => *status,
             other => panic!("{other:?}"),
         };
-        let reach = |phase| {
+        let await_phase = |phase| {
             eventually("the import proceeds", LIMIT, || {
-                let status = ask(ImportRequest::Status);
+                let status = send(ImportRequest::Status);
                 assert_eq!(status.error, None);
                 status.phase == phase
             });
         };
         let (login, target) = (source.as_source("mover", ROOT_PASSWORD), server.as_target());
         let options = Options { skip_accounts: true, ..Options::default() };
-        let id = ask(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
-        let served = id.clone();
-        std::thread::spawn(move || serve(&target, &served, Some(&login)));
-        reach(Phase::Following);
+        let id = send(ImportRequest::Begin { origin: Origin::Server(login.clone()), options }).id;
+        let worker_id = id.clone();
+        std::thread::spawn(move || serve(&target, &worker_id, Some(&login)));
+        await_phase(Phase::Following);
         generator.write(&source);
-        // These rows are found by a comparison, and replace others.
+        // These unlogged changes are found only by a table comparison, which recopies the affected rows.
         source
             .query("SET sql_log_bin = 0, time_zone = DEFAULT; DELETE FROM app.t0 LIMIT 1; DELETE FROM app.t2 LIMIT 1");
         let expected = generator.observe(&source, "app");
-        ask(ImportRequest::Order { id, order: Order::Cutover { verify_all: true } });
-        reach(Phase::Done);
+        send(ImportRequest::Order { id, order: Order::Cutover { verify_all: true } });
+        await_phase(Phase::Done);
         generator.observe(&server, "app").assert_equals(&expected);
         generator.assert_intact(&server, "app");
     }
@@ -69,10 +70,10 @@ fn galera_members_agree_with_the_source_after_imports_and_restores() {
     let writer = demo.galera_writer();
     let cluster = Cluster::new(demo, &writer);
     import_and_restore(&cluster, &BERLIN);
-    // As earlier releases created it. The other members read the default in their own zone.
+    // Creates a table as earlier releases did. The other members interpret the default in their own time zone.
     cluster.query("CREATE TABLE app.early (id INT PRIMARY KEY, at TIMESTAMP NULL DEFAULT '2030-01-01 00:00:00')");
     let repair = "ALTER TABLE app.early ALTER COLUMN at SET DEFAULT '2030-01-01 01:00:00'";
-    damage_is_found(&cluster, &["db-verify-default"], repair);
+    assert_damage_is_found_and_repaired(&cluster, &["db-verify-default"], repair);
 }
 
 #[test]
@@ -82,11 +83,11 @@ fn replicas_agree_with_the_source_after_imports_and_restores() {
     let writer = demo.pair().0;
     let cluster = Cluster::new(demo, &writer);
     import_and_restore(&cluster, &SHANGHAI);
-    damage_is_found(&cluster, &[], "DO 0");
+    assert_damage_is_found_and_repaired(&cluster, &[], "DO 0");
 }
 
 #[test]
-fn damage_is_found_on_a_single_server() {
+fn time_zone_damage_is_found_on_a_single_server() {
     let demo = Demo::with("e2e-meaning-single", include_str!("../../../../../examples/single.yaml"), 1);
     demo.edit("    schemas:", &format!("    timeZone: {}\n    schemas:", SHANGHAI.name));
     demo.apply().expect(0);
@@ -109,7 +110,7 @@ fn import_and_restore(cluster: &Cluster, zone: &Zone) {
     let source = start_server(MYSQL_8_0, cluster.demo.lab.operator(), zone);
     let mut generator = Generator::new(zone);
     generator.create(&source);
-    // Appliers keep the zone of an event's definition, whether an application or the import has created it.
+    // Appliers keep the time zone of an event's definition, whether an application or the import has created it.
     let event = "SET time_zone = '-05:00'; CREATE EVENT app.tidy ON SCHEDULE AT '2037-01-01' DISABLE DO DO 0";
     source.execute(event.split(';'));
     cluster.query(&event.replace("app.", "platform."));
@@ -145,11 +146,11 @@ fn assert_everywhere(cluster: &Cluster, generator: &Generator, schema: &str, exp
     }
 }
 
-/// Writes a row in UTC, as earlier releases did. `db verify` names the damage, and its advice repairs it.
-fn damage_is_found(cluster: &Cluster, additional: &[&str], repair: &str) {
+/// Writes a row in UTC, as earlier releases did. `db verify` reports the damage, and its suggested fix repairs it.
+fn assert_damage_is_found_and_repaired(cluster: &Cluster, extra_codes: &[&str], repair: &str) {
     cluster.query(LOADED_IN_UTC);
     let found = cluster.run(&["verify"]).expect(3).stdout;
-    for code in ["db-verify-index-zone", "db-verify-stored-zone"].iter().chain(additional) {
+    for code in ["db-verify-index-zone", "db-verify-stored-zone"].iter().chain(extra_codes) {
         assert!(found.contains(code), "{code}: {found}");
     }
     cluster.demo.status().expect(0);

@@ -24,5 +24,5 @@ mod workload;
 
 use std::time::Duration;
 
-/// For each step of an import, on a busy machine.
+/// The timeout for each step of an import, on a busy machine.
 const LIMIT: Duration = Duration::from_secs(180);

@@ -1,4 +1,4 @@
-//! The check names everything that would make an import fail, or would keep an application from logging in.
+//! The check reports everything that would make an import fail, or would keep an application from logging in.
 
 use std::net::Ipv4Addr;
 
@@ -24,7 +24,7 @@ const INCOMPATIBLE: &str = "CREATE TABLE items (id INT PRIMARY KEY, doc JSON, fl
     CREATE VIEW lagging AS SELECT id, LAG(id, 1, 0) OVER (ORDER BY id) AS previous FROM items;
     CREATE VIEW months AS SELECT mon FROM monthly;
     CREATE TRIGGER dating BEFORE INSERT ON monthly FOR EACH ROW SET NEW.at = NOW()";
-/// Each with its remedy.
+/// The objects that MariaDB rejects, each with its remedy code.
 const REJECTED: [&str; 7] = [
     "shop.lagging syntax",
     "shop.monthly generated",
@@ -51,7 +51,7 @@ fn incompatible_source(address: Ipv4Addr) -> SqlServer {
     source
 }
 
-/// The errors, all of which must be rejections.
+/// The object and remedy of each error. Every error must be a rejected definition.
 fn rejected(findings: &[Finding]) -> Vec<String> {
     let errors = findings.iter().filter(|finding| finding.severity == Error).map(|Finding { note, .. }| {
         assert_eq!(note.code, "import-check-rejected", "{note:?}");
@@ -106,12 +106,12 @@ fn the_remedies_of_the_check_make_the_import_and_the_logins_work() {
     assert_finding(&check, Warning, "account-proxy", &format!("web@{client}"));
     let path = demo.directory().join("wide.sql");
     std::fs::write(&path, wide_table("wide", 45, "InnoDB CHARSET=utf8mb4") + ";\n").unwrap();
-    let ended = cluster.run(&["import", "--check", "--dump", path.to_str().unwrap(), "--as", "shop"]);
-    let check: Check = serde_json::from_value(ended.expect(1).json()).unwrap();
+    let result = cluster.run(&["import", "--check", "--dump", path.to_str().unwrap(), "--as", "shop"]);
+    let check: Check = serde_json::from_value(result.expect(1).json()).unwrap();
     assert_eq!(rejected(&check.findings), ["shop.wide row-size"]);
     assert_eq!(cluster.schemas(), schemas);
-    let traces = "ls -d /var/lib/quorate/rehearsal 2>/dev/null; systemctl list-units -q --all 'quorate-rehearsal*'";
-    assert_eq!(demo.sh("node1", traces), "");
+    let leftovers = "ls -d /var/lib/quorate/rehearsal 2>/dev/null; systemctl list-units -q --all 'quorate-rehearsal*'";
+    assert_eq!(demo.sh("node1", leftovers), "");
 
     source.execute([
         "USE shop",

@@ -38,7 +38,7 @@ const OBJECTS: [(ObjectKind, &str, &str); 8] = [
     (ObjectKind::Trigger, "a", "TRIGGER a BEFORE INSERT ON `订单` FOR EACH ROW SET NEW.note = NEW.note || '好'"),
     (ObjectKind::Event, "tidy", "EVENT tidy ON SCHEDULE AT '2037-01-01 08:00:00' ENABLE DO DO 1"),
 ];
-/// Has the names that the import needs: a table's, a trigger's and a foreign key's.
+/// Existing objects whose names collide with the import's: a table, a trigger and a foreign key.
 const OLD: [&str; 12] = [
     "CREATE DATABASE shop CHARACTER SET latin1",
     "CREATE DATABASE other",
@@ -104,8 +104,8 @@ fn column(session: &mut Session, sql: &str) -> Vec<String> {
     session.column(sql).unwrap_or_else(|error| panic!("{sql}: {error}"))
 }
 
-/// Repeats `work` until it succeeds. Each attempt loses its connection when the server has run a change that no earlier attempt
-/// sent, so `work` is resumed from every state in between. `check` runs in each of them.
+/// Repeats `work` until it succeeds. Each attempt loses its connection when the server has run a change that no earlier
+/// attempt sent, so `work` is resumed from every intermediate state. `check` runs in each state.
 fn interrupted<T>(server: &SqlServer, work: impl Fn(&mut Session) -> Result<T, Error>, mut check: impl FnMut()) -> T {
     let directory = tempfile::tempdir().unwrap();
     let socket = directory.path().join("relay");
@@ -129,7 +129,7 @@ fn interrupted<T>(server: &SqlServer, work: impl Fn(&mut Session) -> Result<T, E
 fn relay(mut client: &UnixStream, upstream: &str, seen: &mut BTreeSet<Vec<u8>>, is_cut: &AtomicBool) {
     const COM_QUERY: u8 = 3;
     let server = UnixStream::connect(upstream).unwrap();
-    let answers = |mut client: &UnixStream| {
+    let forward_responses = |mut client: &UnixStream| {
         let mut buffer = vec![0; 1 << 16];
         while let Ok(length @ 1..) = (&server).read(&mut buffer) {
             if is_cut.load(Ordering::SeqCst) || client.write_all(&buffer[..length]).is_err() {
@@ -138,7 +138,7 @@ fn relay(mut client: &UnixStream, upstream: &str, seen: &mut BTreeSet<Vec<u8>>, 
         }
         let _ = client.shutdown(Shutdown::Both);
     };
-    let answered = client;
+    let response_stream = client;
     let mut forward = || -> io::Result<()> {
         let mut header = [0; 4];
         client.read_exact(&mut header)?;
@@ -153,14 +153,14 @@ fn relay(mut client: &UnixStream, upstream: &str, seen: &mut BTreeSet<Vec<u8>>, 
         (&server).write_all(&[header.as_slice(), &payload].concat())
     };
     std::thread::scope(|scope| {
-        scope.spawn(|| answers(answered));
+        scope.spawn(|| forward_responses(response_stream));
         while forward().is_ok() {}
         let _ = server.shutdown(Shutdown::Both);
     });
 }
 
 #[test]
-fn every_step_can_be_interrupted_and_no_table_is_ever_without_its_triggers() {
+fn publication_resumes_after_any_step_and_never_leaves_a_table_without_triggers() {
     let (server, mut root) = start();
     let (first, last) = (plan(7), plan(70));
     let staging = Staging::new("1", &first);
@@ -190,7 +190,7 @@ fn every_step_can_be_interrupted_and_no_table_is_ever_without_its_triggers() {
             return;
         }
         assert_eq!(tables, ["ids", "items", "订单"]);
-        // A write has all of its effects, or is rejected. These leave the counter and the sequence as they are.
+        // A write has all of its effects, or is rejected. These writes advance neither the counter nor the sequence.
         root.change("BEGIN").unwrap();
         for (write, effect) in [
             ("INSERT INTO shop.`订单` (id, customer) VALUES (1, 1)", "SELECT note = 'z好' FROM shop.`订单`"),
@@ -198,8 +198,8 @@ fn every_step_can_be_interrupted_and_no_table_is_ever_without_its_triggers() {
         ] {
             match root.change(write) {
                 Ok(_) => assert_eq!(column(&mut root, effect), ["1"], "{write}"),
-                Err(trouble) => {
-                    assert!(trouble.to_string().contains("1205 Quorate is replacing this table"), "{trouble}");
+                Err(error) => {
+                    assert!(error.to_string().contains("1205 Quorate is replacing this table"), "{error}");
                     rejections += 1;
                 }
             }
@@ -236,7 +236,7 @@ fn every_step_can_be_interrupted_and_no_table_is_ever_without_its_triggers() {
 }
 
 #[test]
-fn a_refusal_changes_nothing_live() {
+fn a_refused_publication_leaves_live_schemas_unchanged() {
     let (server, mut root) = start();
     let mut plan = plan(1);
     let staging = Staging::new("1", &plan);
@@ -302,7 +302,7 @@ fn a_view_that_cannot_be_opened_is_saved_and_replaced() {
 }
 
 #[test]
-fn a_publication_that_an_earlier_release_began_is_completed() {
+fn a_publication_started_by_an_earlier_release_is_completed() {
     let (server, mut root) = start();
     let plan = plan(7);
     let staging = Staging::new("1", &plan);

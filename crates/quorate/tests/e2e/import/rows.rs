@@ -1,4 +1,4 @@
-//! The copy and the comparison of rows between two real servers, without hosts. The sources have no binary log, so only the
+//! Copying and comparing rows between two real servers, without hosts. The sources have no binary log, so only the
 //! checksums can find a change.
 
 use host_import::{Target, handle_request_for, serve};
@@ -63,7 +63,7 @@ impl Import {
         self.server.execute([format!("USE {schema}").as_str()].into_iter().chain(script.split(';')));
     }
 
-    /// Orders cutovers until the import is done, or fails with the `expected` code.
+    /// Requests cutovers until the import is done, or fails with the `expected` code.
     fn cut_over(&self, expected: Option<&str>) -> Option<Note> {
         let (mut status, mut last_error) = (Status::default(), None);
         eventually("the cutover ends", LIMIT, || {
@@ -76,10 +76,13 @@ impl Import {
                 return true;
             }
             if !status.has_order && (status.has_failed || status.phase == Phase::Following) {
-                let order = if status.has_failed { Order::Retry } else { Order::Cutover { verify_all: false } };
+                let command = if status.has_failed { Order::Retry } else { Order::Cutover { verify_all: false } };
                 // The worker may have changed the phase meanwhile.
-                let _ =
-                    handle_request_for(&self.target, ImportRequest::Order { id: self.id.clone(), order }, &|| false);
+                let _ = handle_request_for(
+                    &self.target,
+                    ImportRequest::Order { id: self.id.clone(), order: command },
+                    &|| false,
+                );
             }
             false
         });
@@ -158,7 +161,7 @@ fn every_change_on_mysql_is_found_and_no_row_is_altered() {
 }
 
 #[test]
-fn history_sequences_and_uuid_keys_of_mariadb_carry_over() {
+fn mariadb_versioned_tables_sequences_and_uuid_keys_are_imported() {
     let import = Import::start(
         Engine::MariaDb,
         "CREATE SEQUENCE tickets NOCACHE; DO NEXTVAL(tickets);

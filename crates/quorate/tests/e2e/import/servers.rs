@@ -56,7 +56,7 @@ fn mysql_5_7_is_imported_and_then_replaced_by_mysql_8_0() {
     assert_eq!(cluster.schemas(), schemas);
     let workload = Workload::start(&source);
     cluster.import_until_following(&source.origin(), &["--replace"]);
-    definitions_change(&cluster, &source, &workload);
+    schema_changes_are_followed(&cluster, &source, &workload);
     Contents::of_schema(&cluster, "shop").assert_equals(&previous);
     let (status, _) = cluster.cut_over(&source, &workload, &["--verify-all"]);
     go_back(&source, &workload, &status);
@@ -85,7 +85,7 @@ fn nothing_changes_before_the_cutover(cluster: &Cluster, source: &Source) {
     assert_eq!(source.fingerprint(), source_before);
 }
 
-fn definitions_change(cluster: &Cluster, source: &Source, workload: &Workload) {
+fn schema_changes_are_followed(cluster: &Cluster, source: &Source, workload: &Workload) {
     source.server.execute([
         "USE shop",
         "ALTER TABLE orders ADD COLUMN remark VARCHAR(10) DEFAULT '无' AFTER id",
@@ -136,7 +136,7 @@ fn mysql_8_4_and_mariadb_are_imported_on_a_host_with_the_engine_image() {
     demo.apply().expect(0);
     let cluster = Cluster::new(demo, "node1");
     let address = cluster.demo.lab.operator();
-    let empty =
+    let drop_schemas =
         || cluster.query("SET foreign_key_checks = 0; DROP DATABASE shop; DROP DATABASE 商店; DROP DATABASE archive");
 
     for (engine, expected) in
@@ -158,7 +158,7 @@ fn mysql_8_4_and_mariadb_are_imported_on_a_host_with_the_engine_image() {
         let (status, _) = cluster.cut_over(&source, &workload, &[]);
         go_back(&source, &workload, &status);
         cluster.assert_application_works();
-        empty();
+        drop_schemas();
         cluster.query("DROP USER app");
     }
 
@@ -168,7 +168,7 @@ fn mysql_8_4_and_mariadb_are_imported_on_a_host_with_the_engine_image() {
     assert_finding(&check, Severity::Warning, "log-settings", "log_bin");
     assert_eq!(status_of(cluster.import(&source.origin(), &["--once"])).phase, Phase::Done);
     Contents::read(&cluster).assert_equals(&Contents::read(&source));
-    empty();
+    drop_schemas();
     let workload = Workload::start(&source);
     assert!(cluster.import_until_following(&source.origin(), &[]).downtime_seconds.is_some());
     workload.assert_writes();

@@ -25,7 +25,7 @@ pub struct Source {
 }
 
 impl Source {
-    /// With a binary log that can be followed.
+    /// Starts the server with a binary log, so that an import can follow it.
     pub fn start(engine: Engine, address: Ipv4Addr) -> Self {
         Self::with_fixture(Self { server: SqlServer::initialize(engine, address), has_log: true })
     }
@@ -44,7 +44,7 @@ impl Source {
 
     pub fn restart(&mut self) {
         let mut options = vec!["--max-allowed-packet=64M", "--myisam-recover-options=FORCE", "--server-id=1"];
-        // A killed process loses nothing that the kernel has.
+        // No flushes are needed: killing the process loses no data in the page cache.
         options.extend(["--sync-binlog=0", "--innodb-flush-log-at-trx-commit=2"]);
         options.extend(if self.has_log {
             ["--log-bin=log", "--binlog-format=ROW"].as_slice()
@@ -74,7 +74,7 @@ impl Source {
         ["SHOW BINARY LOGS", "SHOW GLOBAL VARIABLES", "SHOW DATABASES"].map(|sql| self.query(sql)).concat()
     }
 
-    /// Each synchronization reads the definitions again, which includes `SHOW GRANTS`.
+    /// Counts the import's snapshots: each one reads the definitions again, which runs `SHOW GRANTS`.
     pub fn snapshots(&self) -> String {
         self.value("SHOW GLOBAL STATUS LIKE 'Com_show_grants'")
     }

@@ -11,7 +11,7 @@ use crate::support::{Demo, Ended, HOSTS, eventually};
 const UNIT: &str = "quorate-import";
 
 #[test]
-fn the_worker_is_no_drift_leaks_no_password_and_goes_with_the_cluster() {
+fn the_worker_causes_no_drift_leaks_no_password_and_is_removed_by_destroy() {
     let demo = Demo::deployed("e2e-import-worker");
     let writer = demo.galera_writer();
     let mut cluster = Cluster::new(demo, &writer);
@@ -45,7 +45,12 @@ fn the_worker_is_no_drift_leaks_no_password_and_goes_with_the_cluster() {
 
     cluster.demo.run(&["destroy", "--yes", "demo"]).expect(0);
     for host in HOSTS {
-        let left = "find /etc/systemd /run/systemd/units /var/lib -name 'quorate-import*' -o -name import.json";
-        assert_eq!((cluster.demo.try_sh(host, left).1.as_str(), is_active(&cluster.demo, host)), ("", false), "{host}");
+        let find_leftovers =
+            "find /etc/systemd /run/systemd/units /var/lib -name 'quorate-import*' -o -name import.json";
+        assert_eq!(
+            (cluster.demo.try_sh(host, find_leftovers).1.as_str(), is_active(&cluster.demo, host)),
+            ("", false),
+            "{host}"
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! An application that writes to the source throughout an import, and remembers what was acknowledged.
+//! An application that writes to the source throughout an import, and records the acknowledged writes.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -68,14 +68,14 @@ impl Workload {
                 std::thread::sleep(Duration::from_millis(20));
                 let Some(journal) = journal.upgrade() else { return };
                 let Ok(mut journal) = journal.lock() else { return };
-                let result = connection.take().map_or_else(|| Conn::new(login.clone()), Ok).and_then(|mut open| {
-                    statements.iter().try_for_each(|sql| open.query_drop(sql.replace('#', &id.to_string())))?;
-                    Ok(open)
+                let result = connection.take().map_or_else(|| Conn::new(login.clone()), Ok).and_then(|mut session| {
+                    statements.iter().try_for_each(|sql| session.query_drop(sql.replace('#', &id.to_string())))?;
+                    Ok(session)
                 });
                 match result {
-                    Ok(open) => {
+                    Ok(session) => {
                         journal.acknowledged.push((table, id));
-                        connection = Some(open);
+                        connection = Some(session);
                     }
                     Err(error) => (journal.failures, journal.last_error) = (journal.failures + 1, error.to_string()),
                 }
@@ -102,7 +102,7 @@ impl Workload {
         });
     }
 
-    /// Every kind of write fails, also on new connections.
+    /// Asserts that every kind of write fails, also on new connections.
     #[track_caller]
     pub fn assert_refused(&self) {
         let counts = || {

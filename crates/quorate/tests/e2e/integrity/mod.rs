@@ -48,16 +48,16 @@ fn damaged_etcd_members_are_stopped_and_replaced() {
     let demo = Demo::with("e2e-etcd-damage", REPLICATION.split("    - { name: database").next().unwrap(), HOSTS.len());
     demo.edit(", database]", "]");
     demo.apply().expect(0);
-    let replaced = |host: &str, evidence: &str, value: &str| {
+    let assert_replaced = |host: &str, reason: &str, value: &str| {
         wait_for_note(&demo, "etcd-damaged");
-        demo.sh(host, &format!("grep '{evidence}' {ETCD_DATA}/quorate-damaged"));
+        demo.sh(host, &format!("grep '{reason}' {ETCD_DATA}/quorate-damaged"));
         eventually("the member is stopped", LIMIT, || demo.try_sh(host, "pidof etcd").0 != 0);
         demo.sh(host, "systemctl start etcd; ! pidof etcd");
         eventually("the others keep their quorum", LIMIT, || demo.status().code == 3);
         demo.apply().expect(0);
         assert_eq!(demo.etcdctl(host, "get key --print-value-only").trim(), value);
     };
-    // In place, like a failing disk: a running member has the file mapped.
+    // Corrupts the file in place, like a failing disk, because a running member has it mapped.
     let corrupt = format!(
         "grep -obUa intact-value {ETCD_DATA}/snap/db | cut -d: -f1 | while read at; do \
          printf broken | dd of={ETCD_DATA}/snap/db bs=1 seek=$at conv=notrunc; done"
@@ -67,9 +67,9 @@ fn damaged_etcd_members_are_stopped_and_replaced() {
         demo.try_sh("node2", &format!("grep intact-value {ETCD_DATA}/snap/db")).0 == 0
     });
 
-    // The restart of the monitor only saves the wait for its next round.
+    // Restarting the monitor only avoids waiting for its next check.
     demo.sh("node2", &format!("{corrupt}; systemctl try-restart quorate-etcd-integrity"));
-    replaced("node2", "HashKV", "intact-value");
+    assert_replaced("node2", "HashKV", "intact-value");
 
     // An upgrade points the link to another binary and leaves etcd running.
     let link = wire::PROGRAM;
@@ -78,8 +78,9 @@ fn damaged_etcd_members_are_stopped_and_replaced() {
     demo.sh("node1", &format!("cp {installed} {upgraded}"));
     let install = |binary: &str| demo.sh("node1", &format!("ln -s {binary} {link}.new && mv -T {link}.new {link}"));
     install(&upgraded);
-    let runs = format!("test /proc/$(systemctl show -p MainPID --value quorate-etcd-integrity)/exe -ef {upgraded}");
-    eventually("the monitor runs the linked binary", LIMIT, || demo.try_sh("node1", &runs).0 == 0);
+    let runs_upgraded =
+        format!("test /proc/$(systemctl show -p MainPID --value quorate-etcd-integrity)/exe -ef {upgraded}");
+    eventually("the monitor runs the linked binary", LIMIT, || demo.try_sh("node1", &runs_upgraded).0 == 0);
     install(&installed);
     demo.sh("node1", &format!("rm {upgraded}"));
 
@@ -90,13 +91,13 @@ fn damaged_etcd_members_are_stopped_and_replaced() {
     });
     demo.sh("node3", "systemctl unset-environment ETCD_SNAPSHOT_COUNT");
     demo.sh("node3", &format!("systemctl stop etcd; {corrupt}; systemctl start --no-block etcd"));
-    replaced("node3", "inconsistency", "intact-value");
+    assert_replaced("node3", "inconsistency", "intact-value");
 
     demo.sh("node1", &format!("systemctl stop etcd && cp -a {ETCD_DATA} /var/snapshot && systemctl start etcd"));
     demo.etcdctl("node1", "put key newer");
     demo.sh("node1", &format!("systemctl stop etcd && rm -r {ETCD_DATA} && mv /var/snapshot {ETCD_DATA}"));
     demo.sh("node1", "systemctl start --no-block etcd");
-    replaced("node1", "raft log", "newer");
+    assert_replaced("node1", "raft log", "newer");
 
     // In a large database the followers compare first, and the leader only decides between them.
     let fill = format!("for i in $(seq 70); do yes | head -c 1000000 | {ETCDCTL} put filler$i || exit 1; done");
@@ -110,7 +111,7 @@ fn damaged_etcd_members_are_stopped_and_replaced() {
         demo.try_sh(follower, &format!("grep last-value {ETCD_DATA}/snap/db")).0 == 0
     });
     demo.sh(follower, &format!("{corrupt}; systemctl try-restart quorate-etcd-integrity"));
-    replaced(follower, "HashKV", "newer");
+    assert_replaced(follower, "HashKV", "newer");
 
     raise_alarm(&demo, "CORRUPT");
     for host in HOSTS {
@@ -151,9 +152,9 @@ fn diverged_replicas_are_excluded_until_they_are_repaired() {
     eventually("the intact replica is synchronous", LIMIT, || demo.db_status()["record"]["sync"] == json!([third]));
     let refused = demo.run(&["db", "switchover", "--to", &replica]).expect(1);
     assert!(refused.stderr.contains("platform.keyless"), "{}", refused.stderr);
-    let reads =
+    let accepts_clients =
         |host| writer::connect(&demo.lab.host(host).unwrap().address.to_string(), &demo.password("platform")).is_ok();
-    assert!(reads(&third) && !reads(&replica));
+    assert!(accepts_clients(&third) && !accepts_clients(&replica));
     demo.run(&["db", "reinit", &replica, "--yes"]).expect(0);
 
     // In a domain of its own, an errant transaction never conflicts with the primary's.
@@ -192,12 +193,12 @@ fn etcd_alarms_and_a_rolled_back_primary_are_reported() {
         demo.wait_for_recovery("etcd accepts writes");
     }
 
-    // Agents first, so that no failover happens: like a power failure.
-    let restart_all = |host: &str, meanwhile: &str| {
+    // Stops the agents first, so that no failover happens, as in a power failure.
+    let restart_all = |host: &str, script: &str| {
         let primary_last = || HOSTS.into_iter().filter(|other| *other != host).chain([host]);
         primary_last().for_each(|h| drop(demo.sh(h, "systemctl stop quorate-agent")));
         primary_last().for_each(|h| drop(demo.sh(h, "systemctl kill -s KILL mariadb; systemctl stop mariadb")));
-        demo.sh(host, meanwhile);
+        demo.sh(host, script);
         primary_last().for_each(|h| drop(demo.sh(h, "systemctl start quorate-agent")));
     };
     let primary = demo.primary();
@@ -224,7 +225,7 @@ web.urlopen("https://127.0.0.1:2379/v3/maintenance/alarm", body, context=tls)"#
     demo.sh("node1", &format!("python3 -c '{script}'"));
 }
 
-/// Exits unless its very first connection succeeds.
+/// A service that exits unless its first database connection succeeds.
 const SERVICE: &str = r#"  services:
     - name: client
       hosts: [node1]
@@ -300,7 +301,7 @@ fn galera_survives_inconsistent_lagging_and_rolled_back_members() {
     wait_for_rows(&demo, &HOSTS, "SELECT id FROM t", "1\n2\n");
 }
 
-/// RA16-24: a transaction violates a foreign key on two of three members. They outvote the writer and keep their quorum.
+/// RA16-24: a transaction violates a foreign key on two of three members, which outvote the writer and keep quorum.
 #[test]
 fn a_foreign_key_conflict_on_two_galera_members_evicts_only_the_third() {
     let filesystems = vec!["/var/lib/mysql=2048M".parse().unwrap()];
@@ -352,12 +353,12 @@ fn galera_members_with_different_rows_are_outvoted() {
         demo.run(&["node", "undrain", hosts]).expect(0);
         demo.wait_for_recovery("no host is drained");
     };
-    // The backup host is to be the writer.
+    // Makes the backup host the writer.
     move_writer_from("node2,node3");
     let writer = &demo.galera_writer();
-    // Unless it is outvoted, `odd` is the first to claim the writer role.
+    // Unless it is outvoted, `diverged` is the first to claim the writer role.
     let others: Vec<_> = HOSTS.into_iter().filter(|host| host != writer).collect();
-    let (odd, intact) = (others[0], others[1]);
+    let (diverged, intact) = (others[0], others[1]);
     sql(
         &demo,
         writer,
@@ -381,21 +382,21 @@ fn galera_members_with_different_rows_are_outvoted() {
     }
     demo.sh(intact, "systemctl stop toggle");
     client.stop();
-    assert_eq!(verify().expect(0).json()["members"][odd]["identical"], 4);
+    assert_eq!(verify().expect(0).json()["members"][diverged]["identical"], 4);
     wait_for_note(&demo, "preflight-tables-not-copied");
-    wait_for_gauge(&demo, odd, "quorate_galera_unsafe");
+    wait_for_gauge(&demo, diverged, "quorate_galera_unsafe");
     sql(&demo, writer, "DROP TABLE unreplicated");
 
     let login = |certificate: &str| {
-        let address = demo.lab.host(odd).unwrap().address;
+        let address = demo.lab.host(diverged).unwrap().address;
         let tls =
             format!("--ssl-ca /etc/quorate/mariadb/ca.crt --ssl-cert {certificate}.crt --ssl-key {certificate}.key");
-        demo.try_sh(odd, &format!("mariadb -h {address} -u quorate_checksum {tls} -e 'DO 1'")).0 == 0
+        demo.try_sh(diverged, &format!("mariadb -h {address} -u quorate_checksum {tls} -e 'DO 1'")).0 == 0
     };
     assert!(login("/etc/quorate/mariadb/server") && !login("/etc/quorate/agent/agent"));
 
-    // Three versions of a row: no member is to blame.
-    unreplicated(odd, "UPDATE t SET v = 1 WHERE id = 4999");
+    // With three versions of a row, there is no majority.
+    unreplicated(diverged, "UPDATE t SET v = 1 WHERE id = 4999");
     unreplicated(writer, "UPDATE t SET v = 2 WHERE id = 4999");
     let found = verify().expect(3).json();
     for host in HOSTS {
@@ -405,7 +406,7 @@ fn galera_members_with_different_rows_are_outvoted() {
     eventually("the database is degraded, not down", LIMIT, || demo.status().code == 3);
 
     // Two appliers do not outvote the writer. Rewriting the column there repairs them.
-    unreplicated(odd, "UPDATE t SET v = 0 WHERE id = 4999");
+    unreplicated(diverged, "UPDATE t SET v = 0 WHERE id = 4999");
     let found = verify().expect(3).json();
     for host in HOSTS {
         assert_eq!(found["members"][host]["disputed"], json!(["platform.t"]), "{found}");
@@ -414,8 +415,8 @@ fn galera_members_with_different_rows_are_outvoted() {
     assert!(demo.run(&["db", "backup"]).expect(0).stdout.says(msg!("backup-diverged")));
     // A disputed chunk does not hide a later one.
     unreplicated(writer, "UPDATE t SET v = 2 WHERE id = 2");
-    unreplicated(odd, "UPDATE t SET v = 3 WHERE id = 3000");
-    assert_eq!(verify().expect(3).json()["members"][odd]["different"], json!(["platform.t"]));
+    unreplicated(diverged, "UPDATE t SET v = 3 WHERE id = 3000");
+    assert_eq!(verify().expect(3).json()["members"][diverged]["different"], json!(["platform.t"]));
     sql(&demo, writer, "BEGIN; UPDATE t SET v = v + 1; UPDATE t SET v = v - 1; COMMIT");
     verify().expect(0);
     demo.wait_for_recovery("the appliers have the writer's rows");
@@ -426,7 +427,7 @@ fn galera_members_with_different_rows_are_outvoted() {
     unreplicated(writer, "DELETE FROM t WHERE id = 1");
     let found = verify().expect(3).json();
     assert_eq!(found["members"][writer]["different"], json!(["platform.t"]), "{found}");
-    assert_eq!(found["members"][odd]["identical"], 4, "{found}");
+    assert_eq!(found["members"][diverged]["identical"], 4, "{found}");
     let set_read_only =
         |value: &str| others.iter().for_each(|host| drop(sql(&demo, host, &format!("SET GLOBAL read_only = {value}"))));
     let first_id = || {
@@ -444,28 +445,28 @@ fn galera_members_with_different_rows_are_outvoted() {
     demo.wait_for_recovery("corrected rows need no copy");
     move_writer_from("node2,node3");
 
-    unreplicated(odd, "DELETE FROM t WHERE id = 1; DROP TABLE dropped; CREATE TABLE extra (id INT PRIMARY KEY)");
+    unreplicated(diverged, "DELETE FROM t WHERE id = 1; DROP TABLE dropped; CREATE TABLE extra (id INT PRIMARY KEY)");
     let found = verify().expect(3).json();
-    assert_eq!(found["members"][odd]["different"], json!(["platform.dropped", "platform.extra", "platform.t"]));
+    assert_eq!(found["members"][diverged]["different"], json!(["platform.dropped", "platform.extra", "platform.t"]));
     assert_eq!(found["members"][intact]["different"], json!([]));
     wait_for_note(&demo, "galera-rows-differ");
-    wait_for_gauge(&demo, odd, "quorate_galera_diverged");
+    wait_for_gauge(&demo, diverged, "quorate_galera_diverged");
 
     // With both intact members drained, one of them must stay the writer.
     let writer = demo.galera_writer();
-    let spare = HOSTS.into_iter().find(|host| ![odd, writer.as_str()].contains(host)).unwrap();
+    let spare = HOSTS.into_iter().find(|host| ![diverged, writer.as_str()].contains(host)).unwrap();
     demo.run(&["node", "drain", spare]).expect(0);
     let error = demo.run(&["node", "drain", &writer]).expect(1).stderr;
     assert!(error.says(msg!("note-maintenance-still-leads")), "{error}");
-    assert_ne!(demo.galera_writer(), odd);
+    assert_ne!(demo.galera_writer(), diverged);
     demo.run(&["node", "undrain", &format!("{spare},{writer}")]).expect(0);
     eventually("no host is drained", LIMIT, || !demo.status().stdout.contains("maintenance-yields"));
 
     let writer = &demo.galera_writer();
     demo.sh(writer, "systemctl stop mariadb");
-    let elected = || sql(&demo, odd, "SELECT host FROM quorate.writer").trim().to_owned();
+    let elected = || sql(&demo, diverged, "SELECT host FROM quorate.writer").trim().to_owned();
     eventually("another member is the writer", LIMIT, || ![writer.as_str(), ""].contains(&elected().as_str()));
-    assert_ne!(elected(), odd);
+    assert_ne!(elected(), diverged);
     // The intact member now disputes the tables too, and must still be the donor.
     verify();
     wait_for_gauge(&demo, intact, "quorate_galera_diverged");
@@ -478,15 +479,15 @@ fn galera_members_with_different_rows_are_outvoted() {
         "wsrep_local_state_comment\tSynced\n",
     );
 
-    demo.sh(odd, "systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
-    wait_for_rows(&demo, &[odd], "SELECT MIN(id) FROM t", "1\n");
+    demo.sh(diverged, "systemctl stop mariadb && rm /var/lib/mysql/grastate.dat && systemctl start mariadb");
+    wait_for_rows(&demo, &[diverged], "SELECT MIN(id) FROM t", "1\n");
     eventually("all members agree", LIMIT, || verify().code == 0);
     demo.wait_for_recovery("the member has a new copy");
 
     assert_eq!(demo.galera_writer(), intact);
 }
 
-/// The lagging member gives no grant, like one that is catching up after a disk stall.
+/// The lagging member does not renew the writer's lease, like a member that is catching up after a disk stall.
 fn flow_control_keeps_the_writer(demo: &Demo, writer: &str, lagging: &str) {
     let password = demo.password("platform");
     let start =

@@ -53,7 +53,7 @@ fn write_files(demo: &Demo, count: usize, text: &str) {
     demo.sh("node2", &format!("set -e; for n in $(seq {count}); do echo {text} | dd of=/grdata/f$n conv=fsync; done"));
 }
 
-/// Reads may fail while a mount connects, but must never return anything else.
+/// Reads may fail while a mount connects, but must never return other content.
 #[track_caller]
 fn assert_files(demo: &Demo, count: usize, text: &str) {
     for host in HOSTS {
@@ -105,7 +105,7 @@ fn restore_bricks(demo: &Demo, hosts: &[&str]) {
 }
 
 #[test]
-fn a_host_restored_from_a_snapshot_is_kept_out_and_refilled() {
+fn a_host_restored_from_a_snapshot_is_excluded_and_refilled() {
     let mut demo = deploy("e2e-stale-host", FILE);
     write_files(&demo, 12, "old");
     let_counts_advance(&demo, "node1");
@@ -143,7 +143,7 @@ fn a_host_restored_from_a_snapshot_is_kept_out_and_refilled() {
 }
 
 #[test]
-fn a_whole_replica_set_returns_after_a_power_cut_and_after_a_rollback() {
+fn a_whole_replica_set_recovers_from_power_loss_and_from_a_rollback() {
     let mut demo = deploy("e2e-stale-set", FILE);
     write_files(&demo, 3, "first");
     snapshot_brick(&demo, "node1");
@@ -190,7 +190,7 @@ fn stale_bricks_do_not_outvote_a_current_one_or_keep_running() {
     demo.await_healed(["node1", "node3"]);
     assert_files(&demo, 6, "new");
 
-    // As after a snapshot with memory, the disk changes under running processes.
+    // The disk changes under running processes, as when a VM snapshot with memory is restored.
     let_counts_advance(&demo, "node3");
     let running = demo.invocation("node3", "quorate-brick");
     demo.sh(
@@ -209,7 +209,8 @@ fn files_changed_directly_on_a_brick_are_repaired_or_reported() {
     demo.sh("node2", "mkdir -p /grdata/tree/deep; echo good > /grdata/tree/deep/file; ln -s f1 /grdata/link");
     let verifies = |host: &str| demo.try_sh(host, &format!("{PROGRAM} storage verify-brick")).0 == 0;
     eventually("all copies are equal", LIMIT, || verifies("node1"));
-    // An edit is recognized by a timestamp that is over a second later than the last write. Bit rot, as in f6, leaves none.
+    // An edit is recognized by a timestamp that is over a second later than the last write. Bit rot, as in f6, leaves
+    // no such timestamp.
     let edit = "sleep 2; echo evil > f1; : > f2; echo longer >> f3; rm -r f4 tree; sed -i s/good/evil/ f5";
     demo.sh("node1", &format!("set -e; cd {BRICK}; {edit}; echo g00d > f6; touch -d yesterday f6"));
     demo.sh("node2", &format!("touch -d yesterday {BRICK}/f?"));

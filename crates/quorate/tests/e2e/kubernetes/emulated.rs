@@ -1,4 +1,4 @@
-//! A worker with its own kernel, and so with cgroup v2 whatever this machine has.
+//! A worker with its own kernel, so that it has cgroup v2 even if this machine does not.
 
 use lab::{Options, Size};
 

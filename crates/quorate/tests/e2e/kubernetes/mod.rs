@@ -21,11 +21,10 @@ use crate::support::{Demo, ETCDCTL, eventually};
 use site::{EXAMPLE, LIMIT, MASTERS, Requests, web};
 
 const NODES: [&str; 5] = ["node1", "node2", "node3", "node4", "node5"];
-/// A longer gap between responses is an outage, of which the gap is the only evidence. It is twice the clients' 2 s
-/// timeout, and below the API server's 5 s shutdown delay. bench/kubernetes.py holds the speed goal for a lost node.
+/// A longer gap between responses is an outage, which nothing else would detect. It is twice the clients' 2 s timeout,
+/// and below the API server's 5 s shutdown delay. bench/kubernetes.py enforces the speed goal for a lost node.
 const FAILOVER: Duration = Duration::from_secs(4);
 const FAULTS: [&str; 3] = ["kill", "cut", "freeze"];
-/// The alerts that count Kubernetes' members.
 const MEMBERS: &str = "Kube(rnetes|let|Etcd)(Reduced|NoMargin|Lost)";
 
 #[test]
@@ -41,8 +40,8 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
     eventually("the first snapshot comes unasked", Duration::from_secs(30), || {
         demo.try_sh("node3", "ls /srv/backup/demo/kubernetes/*.pki").0 == 0
     });
-    for master in MASTERS {
-        assert_eq!(demo.nodes(master), NODES.map(|node| format!("{node} Ready v{version}")));
+    for control_node in MASTERS {
+        assert_eq!(demo.nodes(control_node), NODES.map(|node| format!("{node} Ready v{version}")));
     }
     if example.contains("upstream:") {
         upstream::assert_in_use(&demo, &MASTERS);
@@ -79,9 +78,9 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
         move_etcd_leader_to(&demo, other);
         lose_control_plane_node(&mut demo, &alerts, fault, other);
     }
-    let of_hosts =
+    let host_faults =
         ["kill host", "cut host", "pause host"].into_iter().flat_map(|fault| [(fault, true), (fault, false)]);
-    for (fault, at_holder) in cases(of_hosts.chain([("freeze kube-etcd", true), ("stop kubelet", true)]), 1) {
+    for (fault, at_holder) in cases(host_faults.chain([("freeze kube-etcd", true), ("stop kubelet", true)]), 1) {
         let holder = demo.api_holder();
         let fault = format!("{fault} {}", if at_holder { holder } else { another_than(holder) });
         let report = assert_as_predicted(&demo.drill_for("15", &["--fault", &fault]), 1);
@@ -98,15 +97,15 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
     alerts.fires(MEMBERS, &[]);
 }
 
-fn another_than(master: &str) -> &'static str {
-    MASTERS.into_iter().find(|other| *other != master).unwrap()
+fn another_than(node: &str) -> &'static str {
+    MASTERS.into_iter().find(|other| *other != node).unwrap()
 }
 
 /// Moves etcd's leadership to this node, so that its loss causes an election.
-fn move_etcd_leader_to(demo: &Demo, master: &str) {
+fn move_etcd_leader_to(demo: &Demo, node: &str) {
     let etcdctl = ETCDCTL.replace("/etcd/", "/kube-etcd/").replace("2379", "2479");
     let status = || {
-        serde_json::from_str::<serde_json::Value>(&demo.sh(master, &format!("{etcdctl} endpoint status -w json")))
+        serde_json::from_str::<serde_json::Value>(&demo.sh(node, &format!("{etcdctl} endpoint status -w json")))
             .unwrap()[0]["Status"]
             .take()
     };
@@ -138,8 +137,8 @@ fn a_wrong_repository_changes_nothing(demo: &Demo, version: &str) {
     };
     let (before, wrong) = (settings(), format!("{version}, imageRepository: wrong.example.com/k8s"));
     demo.edit(version, &wrong);
-    let said = format!("{:?}", demo.run(&["apply", "--yes"]).expect(1));
-    assert!(said.says(msg!("note-kubernetes-unpulled")) && !said.contains("level=debug"), "{said}");
+    let output = format!("{:?}", demo.run(&["apply", "--yes"]).expect(1));
+    assert!(output.says(msg!("note-kubernetes-unpulled")) && !output.contains("level=debug"), "{output}");
     assert_eq!(settings(), before);
     demo.edit(&wrong, version);
     demo.settles(&["apply", "--yes"]);
@@ -148,8 +147,8 @@ fn a_wrong_repository_changes_nothing(demo: &Demo, version: &str) {
 fn snapshots_are_taken(demo: &Demo) {
     demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes /srv/backup/demo/etcd");
     demo.run(&["snapshot", "take"]).expect(0);
-    for words in [&["snapshot", "list", "--json"][..], &["snapshot", "list", "--json", "--kubernetes"]] {
-        assert_eq!(demo.run(words).expect(0).json().as_array().unwrap().len(), 1);
+    for args in [&["snapshot", "list", "--json"][..], &["snapshot", "list", "--json", "--kubernetes"]] {
+        assert_eq!(demo.run(args).expect(0).json().as_array().unwrap().len(), 1);
     }
     let file = demo.directory().join("saved").display().to_string();
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", "latest", &file]).expect(0);
@@ -163,14 +162,14 @@ fn snapshots_are_taken(demo: &Demo) {
 
 /// No other probe detects a stuck scheduler lease or an unreachable webhook.
 fn status_schedules_a_pod(demo: &Demo, alerts: &Prometheus) {
-    let checked = || demo.run(&["status", "--json"]).json()["platform"][0].clone();
-    eventually("a pod is scheduled", LIMIT, || checked()["healthy"] == 1);
+    let pod_check = || demo.run(&["status", "--json"]).json()["platform"][0].clone();
+    eventually("a pod is scheduled", LIMIT, || pod_check()["healthy"] == 1);
     let lease = r#"{"spec":{"holderIdentity":"nobody","leaseDurationSeconds":600}}"#;
     demo.kubectl("node1", &format!("-n kube-system patch lease kube-scheduler -p '{lease}'"));
-    eventually("none is", LIMIT, || checked().to_string().contains("kubernetes-unscheduled"));
+    eventually("none is", LIMIT, || pod_check().to_string().contains("kubernetes-unscheduled"));
     demo.kubectl("node1", "-n kube-system delete lease kube-scheduler");
     demo.create("node1", include_str!("webhook.yaml"));
-    eventually("none is made", LIMIT, || checked().to_string().contains("kubernetes-no-pod"));
+    eventually("none is made", LIMIT, || pod_check().to_string().contains("kubernetes-no-pod"));
     demo.kubectl("node1", "delete validatingwebhookconfiguration down");
     let nowhere = r#"{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null},"template":{"spec":{"nodeSelector":{"no":"where"}}}}}"#;
     demo.kubectl("node1", &format!("-n kube-system patch deployment coredns -p '{nowhere}'"));
@@ -184,39 +183,41 @@ fn status_schedules_a_pod(demo: &Demo, alerts: &Prometheus) {
     assert_eq!(demo.kubectl("node1", "-n kube-system get pods -o name -l quorate.dev/probe"), "");
 }
 
-fn lose_control_plane_node(demo: &mut Demo, alerts: &Prometheus, fault: &str, master: &str) {
-    let (holds, address) = (demo.api_holder() == master, demo.web_at("node5"));
+fn lose_control_plane_node(demo: &mut Demo, alerts: &Prometheus, fault: &str, control_node: &str) {
+    let (holds_vip, address) = (demo.api_holder() == control_node, demo.web_at("node5"));
     // Before the fault: Kubernetes may report the lost node before the alerts fire, and reports it only once.
-    demo.kubectl(master, "delete --raw /api/v1/namespaces/default/events");
+    demo.kubectl(control_node, "delete --raw /api/v1/namespaces/default/events");
     let write = demo.api_write();
     let (writes, pages) = (Requests::start(demo.api_write()), Requests::start(move || web(address)));
     std::thread::sleep(Duration::from_secs(1));
     match fault {
-        "kill" => demo.lab.kill(master),
-        "cut" => demo.lab.cut(Cut::Host(master.to_owned())),
-        _ => demo.lab.pause(master),
+        "kill" => demo.lab.kill(control_node),
+        "cut" => demo.lab.cut(Cut::Host(control_node.to_owned())),
+        _ => demo.lab.pause(control_node),
     }
     .unwrap();
     std::thread::sleep(2 * FAILOVER);
-    // bench/kubernetes.py holds the ceiling for the gap.
+    // bench/kubernetes.py enforces the upper limit for the gap.
     eventually("the API accepts writes without this node", 2 * FAILOVER, write);
     let (writes, pages) = (writes.longest_gap(), pages.longest_gap());
-    println!("{fault} {master} (holds the address: {holds}): no write for {writes:.2?}, no page for {pages:.2?}");
+    println!(
+        "{fault} {control_node} (holds the address: {holds_vip}): no write for {writes:.2?}, no page for {pages:.2?}"
+    );
     assert!(pages < FAILOVER / 2, "pods on other nodes must keep serving");
     alerts.fires(MEMBERS, &["KubernetesReduced", "KubeEtcdNoMargin"]);
-    if fault == "freeze" && holds {
+    if fault == "freeze" && holds_vip {
         // By the time the frozen node is NotReady, any kubelet that was stuck on it would be NotReady too.
-        let other = another_than(master);
+        let other = another_than(control_node);
         let events =
             || demo.try_sh(other, "kubectl get events --field-selector reason=NodeNotReady,involvedObject.kind=Node").1;
-        eventually("the frozen node is given up", LIMIT, || events().contains(master));
+        eventually("the frozen node is given up", LIMIT, || events().contains(control_node));
         let events = events();
-        assert!(NODES.iter().all(|node| events.contains(node) == (*node == master)), "{events}");
+        assert!(NODES.iter().all(|node| events.contains(node) == (*node == control_node)), "{events}");
     }
     match fault {
-        "kill" => demo.lab.start(master),
+        "kill" => demo.lab.start(control_node),
         "cut" => demo.lab.heal(),
-        _ => demo.lab.resume(master),
+        _ => demo.lab.resume(control_node),
     }
     .unwrap();
     demo.wait_until_healthy();

@@ -22,10 +22,10 @@ fn a_cluster_keeps_its_objects_in_another_subnet() {
     let before = objects(&demo);
 
     // The worker also gets another host number, from which its pod subnet is derived.
-    let former = move_machines(&mut demo);
-    let [was, is] = [12, 22].map(|number| format!("{}{number}", demo.prefix()));
-    demo.lab.readdress("node2", is.parse().unwrap()).unwrap();
-    demo.edit(&was, &is);
+    let previous = move_machines(&mut demo);
+    let [old_address, new_address] = [12, 22].map(|number| format!("{}{number}", demo.prefix()));
+    demo.lab.readdress("node2", new_address.parse().unwrap()).unwrap();
+    demo.edit(&old_address, &new_address);
     demo.settles(&["node", "readdress", "--yes"]);
 
     assert_eq!(objects(&demo), before);
@@ -33,6 +33,6 @@ fn a_cluster_keeps_its_objects_in_another_subnet() {
     demo.api_answer()().unwrap();
     demo.assert_plan_is_empty();
     eventually("no object has a former address", LIMIT, || {
-        !demo.kubectl("node1", "get nodes,endpoints,configmaps,pods -A -o yaml").contains(&former)
+        !demo.kubectl("node1", "get nodes,endpoints,configmaps,pods -A -o yaml").contains(&previous)
     });
 }

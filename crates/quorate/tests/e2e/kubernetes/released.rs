@@ -1,4 +1,4 @@
-//! A Kubernetes cluster of a released version is taken over, with that version's bundle and etcd snapshots.
+//! This build takes over a cluster that a released version deployed, with that version's bundle and etcd snapshots.
 
 use std::fs;
 
@@ -35,7 +35,7 @@ fn assert_encrypted(demo: &Demo, secret: &str, snapshot: &str) {
 }
 
 #[test]
-fn kubernetes_of_dba2f92f_is_taken_over() {
+fn kubernetes_deployed_by_release_dba2f92f_is_taken_over() {
     let file = without(&NODES[1..]).replace("1.29.4", WITH_SNAPSHOTS);
     let release = Release::Bookworm;
     let options = Options { bare: false, nested: true, release, ..untouched("e2e-kube-released", 1) };
@@ -57,12 +57,12 @@ fn kubernetes_of_dba2f92f_is_taken_over() {
     let (before, write) = (identities(&demo), demo.api_write());
     assert!(before.iter().all(|ids| !ids.trim().is_empty()), "{before:?}");
 
-    let earlier = demo.use_program(current.clone());
+    let earlier_binary = demo.use_program(current.clone());
     let bundle = demo.directory().join("site.tar");
     let applied = demo.settles(&["apply", "--yes", "--from", bundle.to_str().unwrap()]).stdout;
     assert!(applied.says(msg!("note-plan-kubernetes-secure-defaults")), "{applied}");
     // The earlier release would restart the API server without the encryption key.
-    demo.use_program(earlier);
+    demo.use_program(earlier_binary);
     assert_ne!(demo.run(&["apply", "--yes"]).code, 0);
     let checked = demo.run(&["check", "--hosts"]);
     let printed = format!("{}{}", checked.stdout, checked.stderr);

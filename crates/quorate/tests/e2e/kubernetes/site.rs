@@ -25,12 +25,12 @@ pub const PACKAGED: &str = include_str!("../../../../model/tests/fixtures/kubern
 pub const MASTERS: [&str; 3] = ["node1", "node2", "node3"];
 pub const LIMIT: Duration = Duration::from_secs(180);
 
-/// The CoreDNS of these images is newer than that of 1.20, and reads one more kind of object.
+/// Grants CoreDNS access to EndpointSlices: the version in these images needs it, unlike the one in Kubernetes 1.20.
 pub const NEWER_COREDNS: &str = "systemd-run -E HOME=/root sh -c 'until kubectl create clusterrole slices --verb=list,watch \
     --resource=endpointslices.discovery.k8s.io; do sleep 3; done; until kubectl create clusterrolebinding slices \
     --clusterrole=slices --serviceaccount=kube-system:coredns; do sleep 3; done'";
 
-/// A JSON file of `scripts/kubernetes`, which first builds these releases if they are not cached.
+/// Reads a JSON file of `scripts/kubernetes`, which first builds these releases if they are not cached.
 pub fn built(versions: &[&str], name: &str) -> Value {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../scripts/kubernetes");
     let cache = Ended::from(Command::new(script).args(versions).output().unwrap()).expect(0).stdout;
@@ -42,7 +42,7 @@ pub fn upstream_version(key: &str) -> String {
     built(&[], "upstream")[key].as_str().unwrap().to_owned()
 }
 
-/// The value of `platform.upstream` for all of them.
+/// The value of `platform.upstream` that selects all upstream releases.
 pub fn upstream_versions() -> String {
     let versions = ["etcd", "containerd", "runc", "cniPlugins"].map(|key| format!("{key}: {}", upstream_version(key)));
     format!("{{ {} }}", versions.join(", "))
@@ -56,11 +56,11 @@ fn upstream_in(file: &str) -> Option<&str> {
 
 /// The bundle has the upstream releases if the file mentions the key, even in a comment.
 fn recipe(file: &str, versions: &[&str], release: Release) -> Value {
-    let mut each: Vec<_> = versions.iter().map(|version| built(versions, &format!("recipe-{version}"))).collect();
+    let mut recipes: Vec<_> = versions.iter().map(|version| built(versions, &format!("recipe-{version}"))).collect();
     if file.contains("upstream") {
-        each[0]["kubernetes"][0]["upstream"] = built(&[], "upstream");
+        recipes[0]["kubernetes"][0]["upstream"] = built(&[], "upstream");
     }
-    let all = |key: &'static str| each.iter().flat_map(move |recipe| recipe[key].as_array().unwrap());
+    let all = |key: &'static str| recipes.iter().flat_map(move |recipe| recipe[key].as_array().unwrap());
     let archives: BTreeMap<_, _> = all("archives").map(|archive| (archive["as"].to_string(), archive)).collect();
     let names: &[&str] = if file.contains("glusterfs:") { &["glusterfs-server", "nfs-ganesha-gluster"] } else { &[] };
     json!({
@@ -97,15 +97,15 @@ impl Demo {
             .args(["bundle", "create", "-o", "site.tar"])
             .current_dir(demo.directory())
             .env("XDG_STATE_HOME", demo.state());
-        let made = Ended::from(timed("bundle create", || create.output()).unwrap()).expect(0).stdout;
+        let stdout = Ended::from(timed("bundle create", || create.output()).unwrap()).expect(0).stdout;
         let roles = format!("{}1{}, roles: [", demo.prefix(), &source[4..]);
         demo.edit(&roles, &format!("{roles}bootstrap, "));
-        let pair = format!("  bootstrap: {{ signer: {} }}\n", made.rsplit(' ').next().unwrap().trim());
+        let bootstrap = format!("  bootstrap: {{ signer: {} }}\n", stdout.rsplit(' ').next().unwrap().trim());
         let ports = if file.contains("portsBy") { " ports: [5443]," } else { "" };
         let endpoint = format!("    - {{ name: bootstrap, host: {source},{ports} names: [bootstrap.example.com] }}\n");
-        demo.edit("  endpoints:\n", &format!("{pair}  endpoints:\n{endpoint}"));
-        if let Some(written) = upstream_in(file) {
-            demo.edit(written, &upstream_versions());
+        demo.edit("  endpoints:\n", &format!("{bootstrap}  endpoints:\n{endpoint}"));
+        if let Some(upstream) = upstream_in(file) {
+            demo.edit(upstream, &upstream_versions());
         }
         if versions[0].starts_with("1.20.") {
             demo.sh("node1", NEWER_COREDNS);
@@ -120,16 +120,16 @@ impl Demo {
 
     /// Runs a command that must succeed. Then waits for the platform's checks, which only `status` runs.
     #[track_caller]
-    pub fn settles(&self, words: &[&str]) -> Ended {
-        let ended = self.run(words).expect(0);
-        ended
+    pub fn settles(&self, args: &[&str]) -> Ended {
+        let result = self.run(args).expect(0);
+        result
             .stdout
             .lines()
-            .chain(ended.stderr.lines())
+            .chain(result.stderr.lines())
             .filter(|line| line.contains("/run ") || line.says(msg!("apply-done")))
             .for_each(|line| println!("    {line}"));
         self.wait_until_healthy();
-        ended
+        result
     }
 
     #[track_caller]
@@ -151,19 +151,19 @@ impl Demo {
 
     /// Runs kubectl as root on a control plane node.
     #[track_caller]
-    pub fn kubectl(&self, master: &str, words: &str) -> String {
-        self.sh(master, &format!("kubectl {words}"))
+    pub fn kubectl(&self, node: &str, args: &str) -> String {
+        self.sh(node, &format!("kubectl {args}"))
     }
 
     /// The name, status and version of each node.
-    pub fn nodes(&self, master: &str) -> Vec<String> {
+    pub fn nodes(&self, node: &str) -> Vec<String> {
         let row = |line: &str| [0, 1, 4].map(|n| line.split_whitespace().nth(n).unwrap()).join(" ");
-        self.kubectl(master, "get nodes --no-headers").lines().map(row).collect()
+        self.kubectl(node, "get nodes --no-headers").lines().map(row).collect()
     }
 
     #[track_caller]
-    pub fn create(&self, master: &str, manifest: &str) {
-        let applied = self.lab.exec_with_stdin(master, &["kubectl", "apply", "-f", "-"], manifest.as_bytes()).unwrap();
+    pub fn create(&self, node: &str, manifest: &str) {
+        let applied = self.lab.exec_with_stdin(node, &["kubectl", "apply", "-f", "-"], manifest.as_bytes()).unwrap();
         assert_eq!(applied.code, 0, "{}", applied.stderr);
     }
 
@@ -179,13 +179,13 @@ impl Demo {
 
     /// Waits until the Service responds through each node, and resolves from a pod.
     #[track_caller]
-    pub fn pods_answer(&self, master: &str, nodes: &[&str]) {
+    pub fn pods_answer(&self, control_node: &str, nodes: &[&str]) {
         for node in nodes {
             eventually(&format!("the service answers at {node}"), LIMIT, || (0..4).all(|_| web(self.web_at(node))));
         }
-        let ask = "kubectl exec deployment/web -- sh -c 'wget -qO- http://10.96.0.80 && nslookup web.default.svc.cluster.local'";
+        let fetch = "kubectl exec deployment/web -- sh -c 'wget -qO- http://10.96.0.80 && nslookup web.default.svc.cluster.local'";
         eventually("a pod finds the service", LIMIT, || {
-            self.try_sh(master, &format!("timeout 10 {ask}")).1.contains("10.96.0.80")
+            self.try_sh(control_node, &format!("timeout 10 {fetch}")).1.contains("10.96.0.80")
         });
     }
 
@@ -217,13 +217,13 @@ impl Demo {
 }
 
 pub fn web(address: SocketAddr) -> bool {
-    let ask = || -> std::io::Result<String> {
+    let fetch = || -> std::io::Result<String> {
         let (mut stream, mut page) = (TcpStream::connect_timeout(&address, Duration::from_secs(1))?, String::new());
         stream.set_read_timeout(Some(Duration::from_secs(2)))?;
         stream.write_all(b"GET / HTTP/1.0\r\n\r\n")?;
         stream.read_to_string(&mut page).map(|_| page)
     };
-    ask().is_ok_and(|page| page.contains("web-"))
+    fetch().is_ok_and(|page| page.contains("web-"))
 }
 
 /// A client that starts five requests a second, without waiting for earlier ones.
@@ -234,13 +234,13 @@ impl Requests {
         let stop = StopSignal::default();
         let (stopped, request) = (stop.flag(), Arc::new(request));
         let client = thread::spawn(move || {
-            let (begun, mut sent) = (Instant::now(), vec![]);
+            let (started, mut sent) = (Instant::now(), vec![]);
             while !stopped.load(Ordering::Relaxed) {
                 let request = Arc::clone(&request);
                 sent.push(thread::spawn(move || request().then(Instant::now)));
                 thread::sleep(Duration::from_millis(200));
             }
-            let ends = [begun, Instant::now()];
+            let ends = [started, Instant::now()];
             let mut served: Vec<_> = sent.into_iter().filter_map(|it| it.join().unwrap()).chain(ends).collect();
             served.sort();
             served.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap()
@@ -248,7 +248,7 @@ impl Requests {
         Self(stop, client)
     }
 
-    /// The longest time without an answer.
+    /// The longest time without a successful response.
     pub fn longest_gap(self) -> Duration {
         drop(self.0);
         self.1.join().unwrap()

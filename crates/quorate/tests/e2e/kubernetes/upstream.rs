@@ -9,14 +9,14 @@ use super::workflows::{refused, without};
 use crate::messages::{Says, msg};
 use crate::support::Demo;
 
-/// These control plane nodes run the upstream releases.
+/// Asserts that these control plane nodes run the upstream releases.
 pub(super) fn assert_in_use(demo: &Demo, hosts: &[&str]) {
-    let programs =
+    let list_binaries =
         "for unit in quorate-kube-etcd containerd; do readlink /proc/$(systemctl show -P MainPID $unit)/exe; done";
     let expected =
         ["etcd", "containerd"].map(|it| format!("{}/{it}-{}/{it}\n", wire::kubernetes::RELEASES, upstream_version(it)));
     for host in hosts {
-        assert_eq!(demo.sh(host, programs), expected.concat(), "{host}");
+        assert_eq!(demo.sh(host, list_binaries), expected.concat(), "{host}");
     }
 }
 
@@ -31,7 +31,7 @@ fn a_cluster_moves_from_packages_to_upstream_releases() {
 
     demo.set_platform("upstream", "{ etcd: 3.6.5 }");
     refused(&demo, &["apply", "--yes"], msg!("note-kubernetes-etcd-path", why = "jump"));
-    let members = || MASTERS.map(|master| demo.invocation(master, "quorate-kube-etcd"));
+    let members = || MASTERS.map(|node| demo.invocation(node, "quorate-kube-etcd"));
     let unchanged = members();
     demo.set_platform("upstream", "{ etcd: 3.5.999 }");
     refused(&demo, &["apply", "--yes"], msg!("note-kubernetes-upstream-unfetched"));
@@ -58,10 +58,10 @@ fn a_cluster_moves_from_packages_to_upstream_releases() {
     system_images_come_from_a_private_registry(&demo);
 
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
-    let left = "pgrep -l 'kube|containerd|coredns'; ls -d /usr/local/lib/quorate-kubernetes /var/lib/kubelet/config.json; \
+    let find_leftovers = "pgrep -l 'kube|containerd|coredns'; ls -d /usr/local/lib/quorate-kubernetes /var/lib/kubelet/config.json; \
                 find /usr/local -name ctr -o -name containerd.service";
     for host in MASTERS {
-        assert_eq!(demo.try_sh(host, left).1, "", "{host}");
+        assert_eq!(demo.try_sh(host, find_leftovers).1, "", "{host}");
     }
 }
 

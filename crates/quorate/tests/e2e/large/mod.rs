@@ -5,7 +5,7 @@ use std::fmt::Write;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, untouched};
 
-/// The three-node example with compute hosts up to this total. Its virtual IPs move out of the hosts' range.
+/// The three-node example, with compute hosts added up to this total. Its virtual IPs move out of the hosts' range.
 pub fn cluster_file(hosts: usize) -> String {
     let mut compute = String::new();
     for n in 4..=hosts {
@@ -21,9 +21,9 @@ fn deploy_and_lose_a_host(mut demo: Demo) {
     demo.apply().expect(0);
     assert!(demo.sh("node4", "cat /etc/hosts").contains(&format!(" {last}\n")));
 
-    let again = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
-    assert_eq!(again["outcomes"], serde_json::json!({}));
-    assert_eq!(again["roundTrips"].as_object().unwrap().len(), hosts);
+    let second_apply = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
+    assert_eq!(second_apply["outcomes"], serde_json::json!({}));
+    assert_eq!(second_apply["roundTrips"].as_object().unwrap().len(), hosts);
 
     let rows = |text: &str| text.lines().filter(|line| line.starts_with("node")).count();
     assert_eq!(rows(&demo.run(&["status", "--all-hosts"]).expect(0).stdout), hosts);

@@ -10,7 +10,7 @@ use crate::everyday::scene::Mode;
 use crate::support::web::Load;
 use crate::support::{Ended, HOSTS};
 
-/// A gateway retries no POST, so every interruption shows.
+/// The gateway never retries a POST, so every interruption is visible.
 pub fn post_requests(site: &Site) -> Load {
     Load::start_at(&site.gateway(), "POST", &["/", "/slow"])
 }
@@ -50,17 +50,17 @@ pub fn rotate_passwords(site: &mut Site) {
     );
     let new = secrets();
     assert!(new.iter().all(|secret| !old.contains(secret)));
-    let logs_in = |password: &str| {
+    let can_log_in = |password: &str| {
         let server = mysql::OptsBuilder::new().ip_or_hostname(Some(site.demo.database_vip()));
         mysql::Conn::new(server.user(Some("reports")).pass(Some(password))).is_ok()
     };
-    assert!(logs_in(&new[0]) && !logs_in(&old[0]));
+    assert!(can_log_in(&new[0]) && !can_log_in(&old[0]));
     assert_eq!(site.responses("ODD"), [new[1].as_str()]);
     assert_https_works(site);
     load.assert_none_failed();
 }
 
-pub fn rotate_authorities(site: &mut Site) {
+pub fn rotate_cas(site: &mut Site) {
     let root = || fs::read(site.path("state/quorate/demo/root-ca.crt")).unwrap();
     let before = root();
     site.run("secret rotate --authorities --yes");
@@ -68,7 +68,7 @@ pub fn rotate_authorities(site: &mut Site) {
     assert_https_works(site);
 }
 
-/// With verified certificates, at the console and at the gateway.
+/// Checks the console and the gateway, with certificate verification.
 fn assert_https_works(site: &Site) {
     let address = site.demo.platform_vip();
     Client::signed_in(&site.demo).await_status(&address, |live| live["cluster"]["state"] == "healthy");

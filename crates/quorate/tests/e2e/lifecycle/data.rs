@@ -5,7 +5,7 @@ use crate::everyday::scene::{LIMIT, others};
 use crate::support::sql_server::{Engine, SqlServer};
 use crate::support::{HOSTS, eventually};
 
-/// Both kinds of time, because the servers' zone is not UTC.
+/// Has a TIMESTAMP and a DATETIME, because the servers' time zone is not UTC.
 const COLUMNS: &str = "id INT PRIMARY KEY, instant TIMESTAMP DEFAULT NOW(), local DATETIME DEFAULT NOW()";
 
 #[track_caller]

@@ -14,7 +14,8 @@ for pid in $(pgrep -f '^/usr/local/lib/quorate/'); do
 done
 du -skx /var/lib/quorate /etc/quorate /run/quorate* /usr/local/lib/quorate /tmp | awk '{ print "disk", $2, $1 }'"#;
 
-/// The first and the highest value of each resource and subject, on the host that uses most. Roles move between hosts.
+/// The first and the highest value of each resource and subject. Each sample is the maximum over all hosts, because
+/// roles move between them.
 #[derive(Default)]
 pub struct Growth(BTreeMap<(String, String), (u64, u64)>);
 
@@ -33,9 +34,9 @@ impl Growth {
         let mut current = BTreeMap::new();
         for host in site.demo.lab.hosts() {
             for line in site.demo.sh(&host.name, SAMPLE).lines() {
-                let words = Vec::from_iter(line.split(' '));
-                let highest = current.entry((words[0].to_owned(), words[1].to_owned())).or_insert(0);
-                *highest = words[2].parse::<u64>().unwrap().max(*highest);
+                let fields = Vec::from_iter(line.split(' '));
+                let highest = current.entry((fields[0].to_owned(), fields[1].to_owned())).or_insert(0);
+                *highest = fields[2].parse::<u64>().unwrap().max(*highest);
             }
         }
         assert!(current.contains_key(&("memory".into(), "quorate-agent".into())), "no agent was found: {current:?}");

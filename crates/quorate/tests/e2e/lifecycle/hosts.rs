@@ -8,7 +8,7 @@ use crate::support::prometheus::Prometheus;
 use crate::support::web::server_report;
 use crate::support::{HOSTS, eventually};
 
-/// What the manual asks for before a former member is added again.
+/// The cleanup that the manual requires before a former member is added again.
 const WIPE: &str = "find /srv/glusterfs /var/lib/mysql -mindepth 1 -delete";
 
 pub fn add_and_remove(site: &mut Site) {

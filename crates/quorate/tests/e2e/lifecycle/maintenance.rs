@@ -39,7 +39,7 @@ pub fn maintain_a_service_host(site: &mut Site) {
     site.demo.run(&["maintenance", "enter", host]).expect(0);
     assert_eq!(site.responses("HOST"), ["node1"]);
 
-    // The drained instance is still better than none.
+    // A drained instance still serves if no other instance does.
     site.demo.sh("node1", "systemctl stop quorate-service-web");
     assert_eq!(site.responses("HOST"), [host]);
     site.demo.status().expect(3);
@@ -47,7 +47,7 @@ pub fn maintain_a_service_host(site: &mut Site) {
 
     site.demo.run(&["maintenance", "enter", host]).expect(0);
     site.demo.lab.kill(host).unwrap();
-    // The host misses this, and must learn it from the others.
+    // The host is offline for this change, and must learn of it from the others.
     site.demo.run(&["maintenance", "exit", host]).expect(0);
     site.demo.lab.start(host).unwrap();
     eventually("the instance serves again", LIMIT, || site.responses("HOST").len() == 2);
@@ -64,8 +64,10 @@ pub fn maintain_a_service_host(site: &mut Site) {
 pub fn maintain_a_database_host(site: &mut Site) {
     site.run("maintenance enter node1");
     site.demo.lab.kill("node1").unwrap();
-    let missed = format!("up{{instance='{}:9346'}}==0", site.address("node1"));
-    eventually("Prometheus misses the host", LIMIT, || site.prometheus.series(&missed).is_some_and(|it| it.len() == 1));
+    let down_query = format!("up{{instance='{}:9346'}}==0", site.address("node1"));
+    eventually("Prometheus misses the host", LIMIT, || {
+        site.prometheus.series(&down_query).is_some_and(|it| it.len() == 1)
+    });
     // Longer than the failure detection.
     wait(12);
     site.await_no_alert();

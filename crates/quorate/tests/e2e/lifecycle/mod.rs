@@ -48,7 +48,7 @@ const STAGES: &[Stage] = &[
     ("rename", Second, Handover, hosts::rename, "node rename"),
     ("readdress", First, Outage, hosts::readdress, "node readdress"),
     ("lost-host", Second, Outage, hosts::replace_lost_and_running, "node replace, node clean"),
-    ("authorities", First, Handover, changes::rotate_authorities, "secret rotate"),
+    ("authorities", First, Handover, changes::rotate_cas, "secret rotate"),
     ("etcd-restore", Second, Outage, data::restore_etcd, "snapshot take, snapshot list, snapshot save, snapshot restore"),
 ];
 const REPLICATION_ONLY: [&str; 2] = ["replicas", "forced-failover"];

@@ -14,7 +14,8 @@ use crate::support::{HOSTS, eventually, timed};
 
 /// Services are measured by periodic checks, which are less precise than the database's heartbeat.
 const TOLERANCE_MS: i64 = 6000;
-/// Only the agent of a singleton's own host sees its mount hang. Without it, the peers report the link this much later.
+/// Only the agent on a singleton's own host sees its mount hang. Without that agent, the peers report the faulty link
+/// this much later.
 const UNOBSERVED_MS: i64 = 13_000;
 /// A longer outage of the database must fire a critical alert.
 const ALERTED_MS: i64 = 25_000;
@@ -23,7 +24,7 @@ const HANDOVER_MS: i64 = 15_000;
 /// The members that Galera's flow control is pausing now.
 const FLOW_CONTROL: &str = "irate(quorate_galera_flow_control_paused_nanoseconds_total[1m]) > 1e8";
 
-/// What clients may notice.
+/// The disruption that a step may cause for clients.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Impact {
     /// No pause.
@@ -32,12 +33,12 @@ pub enum Impact {
     Handover,
     /// The step announces an outage, or stops a host. It must still end with a healthy cluster.
     Outage,
-    /// One of the everyday situations. It is repaired after the step.
+    /// One of the `everyday` scenarios. The fault is removed after the step.
     Fault(&'static [Expect]),
 }
 
 impl Site {
-    /// Returns whether the step passed. Otherwise, it prints the problems and the evidence.
+    /// Returns whether the step passed. On failure, prints the problems and diagnostics.
     pub fn observe(&mut self, name: &str, operator: Operator, impact: Impact, step: impl FnOnce(&mut Self)) -> bool {
         println!("=== {name} ({operator:?})");
         let problems = timed(name, || attempt(|| self.find_problems(name, operator, impact, step)));
@@ -64,7 +65,7 @@ impl Site {
             self.await_quiet();
         }
         self.begin();
-        let (servers, begun, notified) = (Servers::read(self), Instant::now(), self.notifications.taken().len());
+        let (servers, started, notified) = (Servers::read(self), Instant::now(), self.notifications.taken().len());
         let store = format!("{}105:8081", self.demo.vip_prefix());
         let is_unobserved = name == "loss-without-agent"
             && self.demo.holders(&HOSTS, &(self.demo.vip_prefix() + "105")) == [self.member];
@@ -106,7 +107,7 @@ impl Site {
         let late_ms = if is_unobserved { UNOBSERVED_MS } else { 0 };
         problems.extend(self.disagreements(&history, store, &["storage", "service/store"], late_ms));
 
-        let alarms = self.alarms(begun.elapsed(), notified);
+        let alarms = self.alarms(started.elapsed(), notified);
         let is_planned = matches!(impact, Impact::Seamless | Impact::Handover);
         if is_planned && !alarms.is_empty() && recordings.iter().all(|it| it.gaps(3000).is_empty()) {
             problems.push(format!("no client paused, but there were alarms: {alarms:?}"));

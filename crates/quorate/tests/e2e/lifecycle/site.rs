@@ -25,7 +25,7 @@ pub enum Operator {
 }
 
 pub struct Site {
-    // Before the scene, so that it stops before the lab does.
+    // Declared first, so that it is dropped before the lab.
     pub prometheus: Prometheus,
     pub notifications: Inbox,
     scene: Scene,
@@ -146,11 +146,11 @@ impl Site {
         format!("{}:80", self.demo.platform_vip())
     }
 
-    /// A lab host as `node add` and `node replace` take it.
+    /// The argument that specifies a lab host for `node add` and `node replace`.
     pub fn new_host(&self, name: &str) -> String {
         let host = self.demo.lab.host(name).unwrap();
         let links: String =
-            ['+', '@'].iter().zip(host.links.values()).map(|(sign, it)| format!("{sign}{it}")).collect();
+            ['+', '@'].iter().zip(host.links.values()).map(|(separator, it)| format!("{separator}{it}")).collect();
         format!("{name}={}{links}", host.address)
     }
 
@@ -162,7 +162,7 @@ impl Site {
         values.into_iter().collect()
     }
 
-    /// Returns the message of a panic.
+    /// Runs `work` as this operator. Returns a panic's message as an error.
     pub fn operate_as(&mut self, operator: Operator, work: impl FnOnce(&mut Self)) -> Result<(), String> {
         if operator == Operator::First {
             return attempt(|| work(self));
@@ -183,14 +183,14 @@ fn private(demo: &Demo, name: &str) -> PathBuf {
 
 fn write_inputs(demo: &Demo, hook_port: u16) {
     fs::create_dir_all(private(demo, "dist")).unwrap();
-    let own = rcgen::generate_simple_self_signed(["platform.example.com".to_owned()]).unwrap();
+    let certificate = rcgen::generate_simple_self_signed(["platform.example.com".to_owned()]).unwrap();
     for (name, text) in [
         ("dist/server.py", include_str!("../fixtures/server.py")),
         ("store.py", include_str!("store.py")),
         ("password", "the-password-of-platform"),
         ("hook", &format!("http://{}:{hook_port}/hook?key={TOKEN}", demo.lab.operator())),
-        ("site.crt", &own.cert.pem()),
-        ("site.key", &own.signing_key.serialize_pem()),
+        ("site.crt", &certificate.cert.pem()),
+        ("site.key", &certificate.signing_key.serialize_pem()),
     ] {
         fs::write(private(demo, name), text).unwrap();
     }

@@ -46,8 +46,8 @@ fn soak(lab: &str, mode: Mode) {
     let mut operations = shuffled(RESUMABLE.into_iter(), &mut random);
 
     let (mut site, mut growth) = (Site::deploy(lab, mode), Growth::default());
-    let (mut failed, begun) = (growth.sample(&site, 0), Instant::now());
-    for step in (1..).take_while(|_| begun.elapsed().as_secs() < minutes * 60) {
+    let (mut failed, started) = (growth.sample(&site, 0), Instant::now());
+    for step in (1..).take_while(|_| started.elapsed().as_secs() < minutes * 60) {
         let (name, passed) = match if selection.is_some() { 2 } else { random.random_range(0..5) } {
             0 | 1 => {
                 let stage = stages.next().unwrap();
@@ -86,23 +86,23 @@ fn shuffled<T: Clone>(items: impl Iterator<Item = T>, random: &mut StdRng) -> st
     items.into_iter().cycle()
 }
 
-/// A host loses power during a command. When it is back, one repetition must complete the command.
+/// A host loses power during a command. After it has rebooted, one more run must complete the command.
 fn interrupt(site: &mut Site, command: &str, host: &str, delay: Duration) {
     if command.starts_with("apply") {
         site.edit_setting();
         site.release();
     }
-    let words = Vec::from_iter(command.split(' '));
-    let child = site.demo.spawn(&words);
+    let args = Vec::from_iter(command.split(' '));
+    let child = site.demo.spawn(&args);
     let running = std::thread::spawn(|| child.wait_with_output());
     std::thread::sleep(delay);
     site.demo.lab.kill(host).unwrap();
     wait(8);
     site.demo.lab.start(host).unwrap();
     eventually("the interrupted command ends", 3 * LIMIT, || running.is_finished());
-    let ended = Ended::from(running.join().unwrap().unwrap());
-    println!("exit code {}\n{}", ended.code, ended.stderr);
-    ended.assert_no_panic(&words);
+    let result = Ended::from(running.join().unwrap().unwrap());
+    println!("exit code {}\n{}", result.code, result.stderr);
+    result.assert_no_panic(&args);
     eventually("the cluster has its redundancy again", LIMIT, || {
         HOSTS.iter().all(|host| site.try_run(&format!("node ok-to-stop {host}")).code == 0)
     });

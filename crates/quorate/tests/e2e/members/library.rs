@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::support::Demo;
 
-/// Records what a front end receives, as JSON where it would send that to a browser.
+/// Records the calls to a front end, and serializes their arguments as the web console would.
 #[derive(Default)]
 struct Recorder {
     declines: bool,
@@ -89,7 +89,7 @@ fn a_host_is_replaced_and_the_cluster_upgraded_after_a_safety_backup() {
     assert_eq!((declined.unwrap_err().kind, phases, previews.len()), (Kind::Input, vec![], 1));
     assert!(previews[0].contains("galera/node4/run") && !has_database("node4"), "{previews:?}");
 
-    // Cancelled after the join, no host leaves, and the same request resumes the replacement.
+    // After a cancellation that follows the join, no host leaves, and the same request resumes the replacement.
     let cancels = Recorder { cancels_after: Some(Phase::JoinSuccessors), ..Recorder::default() };
     assert_eq!(spawn(site, cancels, replace).0.unwrap_err().kind, Kind::Cancelled);
     assert_eq!(["node3", "node4"].map(has_database), [true, true]);
@@ -107,7 +107,7 @@ fn a_host_is_replaced_and_the_cluster_upgraded_after_a_safety_backup() {
     let list =
         || spawn(site, Recorder::default(), async |session, file| ops::backup::list(&session, &file).await).0.unwrap();
     assert!(list().backups.is_empty());
-    // Cancelled between the two phases, the backup exists and no package has changed.
+    // After a cancellation between the two phases, the backup exists and no package has changed.
     let cancels = Recorder { cancels_after: Some(Phase::SafetyBackup), ..Recorder::default() };
     assert_eq!(spawn(site, cancels, upgrade).0.unwrap_err().kind, Kind::Cancelled);
     let stored = list();

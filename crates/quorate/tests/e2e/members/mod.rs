@@ -16,8 +16,8 @@ use crate::support::{Demo, HOSTS, eventually};
 const EXAMPLE: &str = include_str!("../../../../../examples/three-node.yaml");
 const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
 const SINGLE: &str = include_str!("../../../../../examples/single.yaml");
-/// A longer gap between writes is an outage, of which the gap is the only evidence. It allows for one failover (at most
-/// the 5 s lease) and one 5 s read timeout of the writer.
+/// A longer gap between writes is an outage, which nothing else would detect. It allows for one failover (at most the 5
+/// s lease) and one 5 s read timeout of the writer.
 pub const PAUSE: Duration = Duration::from_secs(10);
 
 /// Turns a host into a new machine with the same name: kills its services and wipes its data.
@@ -40,7 +40,7 @@ impl Demo {
 fn a_cluster_outlives_its_original_hosts() {
     let all = [
         replace_by_editing_the_file as fn(),
-        grows_and_shrinks,
+        scale_out_and_in,
         replace_replicas_one_by_one,
         replace_after_a_failed_successor,
     ];
@@ -53,10 +53,10 @@ fn replace_replicas_one_by_one() {
     let writer = Writer::start(&demo);
     for (old, new) in [("node1", 4), ("node2", 5)] {
         let new = format!("node{new}={}1{new}", demo.prefix());
-        let said = demo.run(&["node", "replace", old, &new, "--yes", "--keep-authorities"]).expect(0).stdout;
+        let output = demo.run(&["node", "replace", old, &new, "--yes", "--keep-authorities"]).expect(0).stdout;
         assert!(
-            said.says(msg!("note-node-successor-first")) && said.says(msg!("note-node-successor-copies")),
-            "{said}"
+            output.says(msg!("note-node-successor-first")) && output.says(msg!("note-node-successor-copies")),
+            "{output}"
         );
         writer.write(20, Duration::from_secs(20));
         assert_tolerates_loss(&demo, "node3");
@@ -77,40 +77,40 @@ fn replace_by_editing_the_file() {
     let writer = Writer::start(&demo);
     demo.sh("node1", "cp -r /etc/quorate/etcd /root/copy");
     let copy = "cd /root/copy && ETCDCTL_API=3 etcdctl --insecure-skip-tls-verify --cert member.crt --key member.key";
-    let opens = |demo: &Demo| {
+    let is_accepted = |demo: &Demo| {
         demo.try_sh("node1", &format!("{copy} --endpoints https://{}12:2379 get any", demo.prefix())).0 == 0
     };
-    assert!(opens(&demo));
+    assert!(is_accepted(&demo));
     let list = demo.etcdctl("node2", "member list");
-    let former = list.lines().find(|line| line.contains("node1")).unwrap().split(',').next().unwrap();
+    let old_member_id = list.lines().find(|line| line.contains("node1")).unwrap().split(',').next().unwrap();
     swap(&demo, 1, 4);
     let planned = demo.run(&["plan"]).expect(1);
     assert!(planned.stderr.contains("--remove-hosts"), "{}", planned.stderr);
     assert!(planned.stdout.says(msg!("note-node-successor-first", former = "node1")), "{}", planned.stderr);
     assert!(!planned.stdout.says(msg!("note-plan-tolerance-replaced")), "{}", planned.stdout);
 
-    let words = ["apply", "--yes", "--remove-hosts"];
-    let mut operator = demo.spawn(&words);
+    let args = ["apply", "--yes", "--remove-hosts"];
+    let mut operator = demo.spawn(&args);
     eventually("it is in etcd", Duration::from_secs(90), || demo.etcd_members("node2").len() == 4);
     operator.kill().unwrap();
     operator.wait().unwrap();
     assert!(demo.run(&["status"]).stdout.says(msg!("note-replacement-not-ended", successor = "node4", host = "node1")));
     demo.lab.kill("node4").unwrap();
     eventually("the old host stays while its successor is away", Duration::from_secs(120), || {
-        let refused = demo.run(&words).expect(1).stderr;
+        let refused = demo.run(&args).expect(1).stderr;
         refused.says(msg!("note-node-not-joined", host = "node1"))
     });
     demo.lab.start("node4").unwrap();
     eventually("it has booted", Duration::from_secs(60), || {
         demo.try_sh("node4", "systemctl is-system-running").1 != "starting\n"
     });
-    retry_when_unlocked(|| demo.run(&words));
-    let either = format!("promote member|removed member {former}");
-    let changes = demo.sh("node2", &format!("journalctl -u etcd -o cat | grep -oE '{either}'"));
+    retry_when_unlocked(|| demo.run(&args));
+    let pattern = format!("promote member|removed member {old_member_id}");
+    let changes = demo.sh("node2", &format!("journalctl -u etcd -o cat | grep -oE '{pattern}'"));
     assert!(changes.starts_with("promote") && changes.contains("removed"), "{changes}");
     assert_eq!(demo.etcd_members("node4"), ["node2", "node3", "node4"]);
     assert_eq!(demo.galera("node4").1, "3");
-    assert!(!opens(&demo), "its certificate is accepted");
+    assert!(!is_accepted(&demo), "its certificate is accepted");
     demo.wait_for_recovery("all is healthy");
     if is_full_suite() {
         // Replace a majority of the members at once.
@@ -148,8 +148,8 @@ fn replace_after_a_failed_successor() {
     });
     writer.write(20, Duration::from_secs(60));
     let replace = ["node", "replace", "node3", &second, "--yes", "--keep-authorities"];
-    for words in [&["apply", "--yes"][..], &replace, &["node", "replace", "--lost", "node4", &second]] {
-        let refused = demo.run(words);
+    for args in [&["apply", "--yes"][..], &replace, &["node", "replace", "--lost", "node4", &second]] {
+        let refused = demo.run(args);
         assert!(refused.code != 0 && refused.stderr.contains("quorate node remove node4"), "{refused:?}");
     }
     retry_when_unlocked(|| demo.run(&["node", "remove", "node4", "--lost", "--yes", "--keep-authorities"]));
@@ -168,7 +168,7 @@ fn swap(demo: &Demo, old: u8, new: u8) {
     demo.edit(&format!("{}1{old}", demo.prefix()), &format!("{}1{new}", demo.prefix()));
 }
 
-fn grows_and_shrinks() {
+fn scale_out_and_in() {
     let demo = Demo::deployed_as("e2e-members", EXAMPLE, 5);
     assert_tolerates_loss(&demo, "node1");
     let writer = Writer::start(&demo);
@@ -259,9 +259,9 @@ fn a_host_with_wiped_disks_rejoins() {
     }
 }
 
-/// As the smallest example documents: add two hosts and change the database mode. Clients notice only a restart.
+/// Adds two hosts and changes the database mode, as the smallest example documents. Clients notice only a restart.
 #[test]
-fn a_single_host_becomes_three() {
+fn a_single_host_scales_out_to_three_galera_members() {
     let demo = Demo::deployed_as("e2e-grows", &SINGLE.replace("name: solo", "name: demo"), HOSTS.len());
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
@@ -274,9 +274,9 @@ fn a_single_host_becomes_three() {
     let mut operator = pause_apply(&demo, "galera/node2/run", Point::Operator);
     // keepalived is reloaded, so a new host may get the virtual IP at any time.
     eventually("a new host has the address", Duration::from_secs(120), || {
-        let has = |host: &&str| demo.sh(host, "ip -o address").contains(&format!("{}101/", demo.prefix()));
+        let holds_vip = |host: &&str| demo.sh(host, "ip -o address").contains(&format!("{}101/", demo.prefix()));
         let ready = demo.try_sh("node3", "/usr/local/lib/quorate/quorate verdict vip-database").0 == 0;
-        let moved = HOSTS[1..].iter().any(has);
+        let moved = HOSTS[1..].iter().any(holds_vip);
         if ready && !moved {
             demo.sh("node1", "systemctl stop keepalived; sleep 2; systemctl start keepalived");
         }
@@ -314,11 +314,11 @@ fn the_database_recovers_when_a_joiner_dies_during_state_transfer() {
     demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
     demo.edit("single: {}", "galera: {}");
     let mut operator = pause_apply(&demo, "galera/node2/run", Point::Operator);
-    let runs = |host: &&str| {
+    let is_running = |host: &&str| {
         demo.try_sh(host, "systemctl is-active --quiet etcd && systemctl is-active quorate-galera-recover").0 == 0
     };
     eventually("all else is done", Duration::from_secs(120), || {
-        HOSTS.iter().all(runs) && demo.pending_steps(operator.id()) == 1
+        HOSTS.iter().all(is_running) && demo.pending_steps(operator.id()) == 1
     });
     operator.kill().unwrap();
     operator.wait().unwrap();
@@ -348,8 +348,8 @@ fn converting_to_replication_copies_all_existing_data() {
         CREATE TABLE legacy.t (id INT PRIMARY KEY, v TEXT);
         INSERT INTO legacy.t SELECT seq, REPEAT(MD5(seq), 20) FROM legacy.seq_1_to_50000;\n";
     let data = data.replace("legacy.seq_1_to_50000", "seq_1_to_50000");
-    let made = demo.lab.exec_with_stdin("node1", &["mariadb", "mysql"], data.as_bytes()).unwrap();
-    assert_eq!(made.code, 0, "{}", made.stderr);
+    let loaded = demo.lab.exec_with_stdin("node1", &["mariadb", "mysql"], data.as_bytes()).unwrap();
+    assert_eq!(loaded.code, 0, "{}", loaded.stderr);
     demo.run(&["db", "backup"]).expect(0);
     demo.sh("node1", "mariadb -e 'CREATE DATABASE later; CREATE TABLE later.t (id INT)'");
     let writer = Writer::start(&demo);
@@ -365,10 +365,11 @@ fn converting_to_replication_copies_all_existing_data() {
     let written = writer.stop();
     // The conversion also restarts the only server.
     assert!(written.longest_gap < 2 * PAUSE, "{:?}", written.longest_gap);
-    let sum = |host: &str| demo.try_sh(host, "mariadb -NBe 'CHECKSUM TABLE legacy.t, later.t; SHOW GRANTS FOR old'").1;
-    assert!(sum("node1").contains("GRANT"), "{}", sum("node1"));
+    let checksum =
+        |host: &str| demo.try_sh(host, "mariadb -NBe 'CHECKSUM TABLE legacy.t, later.t; SHOW GRANTS FOR old'").1;
+    assert!(checksum("node1").contains("GRANT"), "{}", checksum("node1"));
     for host in HOSTS {
-        eventually("the host has everything", Duration::from_secs(60), || sum(host) == sum("node1"));
+        eventually("the host has everything", Duration::from_secs(60), || checksum(host) == checksum("node1"));
         written.assert_on(&demo, host);
     }
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
@@ -376,7 +377,7 @@ fn converting_to_replication_copies_all_existing_data() {
 
 /// The members stop one after another, and the last one is offline when the operator recovers with the first. It
 /// returns with writes whose sequence numbers have been reused.
-fn a_member_that_was_ahead_comes_back(demo: &mut Demo) {
+fn a_member_with_diverged_writes_is_resynced(demo: &mut Demo) {
     let insert = |demo: &Demo, host: &str, v: u8| {
         demo.sh(host, &format!("mariadb platform -e 'INSERT INTO ahead VALUES ({v})'"))
     };
@@ -404,7 +405,7 @@ fn a_member_that_was_ahead_comes_back(demo: &mut Demo) {
 #[test]
 fn a_galera_cluster_recovers_from_one_survivor() {
     let mut demo = Demo::deployed_as("e2e-survivor", EXAMPLE, HOSTS.len());
-    a_member_that_was_ahead_comes_back(&mut demo);
+    a_member_with_diverged_writes_is_resynced(&mut demo);
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
@@ -423,8 +424,8 @@ fn a_galera_cluster_recovers_from_one_survivor() {
     }
 }
 
-/// The same for a replicated database. etcd's record of which hosts have every write is lost, so the databases are
-/// queried instead.
+/// Two of three hosts are lost permanently, together with etcd's record of which hosts have every write, so the
+/// databases are queried instead.
 #[test]
 fn a_replicated_database_recovers_from_one_survivor() {
     let demo = Demo::deployed_as("e2e-last-replica", REPLICATION, HOSTS.len());
@@ -435,8 +436,8 @@ fn a_replicated_database_recovers_from_one_survivor() {
     HOSTS.into_iter().filter(|host| *host != survivor).for_each(|host| drop(demo.sh(host, NEW_MACHINE)));
     // One new machine has an empty data directory, without the initial data that the package creates.
     demo.sh(HOSTS.into_iter().find(|host| *host != survivor).unwrap(), "find /var/lib/mysql -mindepth 1 -delete");
-    let done = demo.run(&["apply", "--yes", "--recover-with", &survivor]).expect(0);
-    assert!(!format!("{done:?}").says(msg!("note-step-stuck")), "{done:?}");
+    let result = demo.run(&["apply", "--yes", "--recover-with", &survivor]).expect(0);
+    assert!(!format!("{result:?}").says(msg!("note-step-stuck")), "{result:?}");
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     for host in HOSTS {
@@ -461,8 +462,8 @@ fn a_dead_host_is_replaced_by_another_one() {
     assert!(refused.contains("shop") && !refused.contains("etcd"), "{refused}");
     assert_eq!(demo.etcd_members("node1"), HOSTS);
     demo.sh("node4", "mariadb -e 'DROP DATABASE shop'; systemctl stop mariadb");
-    let unsaid = demo.run(&["node", "replace", "node3", &successor, "--yes"]);
-    assert!(unsaid.code != 0 && unsaid.stderr.contains("--lost"), "{}", unsaid.stderr);
+    let without_lost_flag = demo.run(&["node", "replace", "node3", &successor, "--yes"]);
+    assert!(without_lost_flag.code != 0 && without_lost_flag.stderr.contains("--lost"), "{}", without_lost_flag.stderr);
     demo.run(&["node", "replace", "node3", &successor, "--yes", "--lost"]).expect(0);
     assert_eq!(demo.etcd_members("node4"), ["node1", "node2", "node4"]);
     assert_eq!(demo.galera("node4").1, "3");
@@ -481,17 +482,20 @@ fn a_dead_host_is_replaced_by_another_one() {
         assert!(holders.len() == 1 && holders != ["node3"], "{vip} is held by {holders:?}");
     }
     assert_eq!(demo.galera("node1").1, "3", "it is no member");
-    let own = "cd /etc/quorate/etcd && ETCDCTL_API=3 etcdctl --cacert ca.crt --cert member.crt --key member.key";
-    let asked = format!("{own} --endpoints https://{}11:2379 get --prefix / 2>&1", demo.prefix());
-    let (code, said) = demo.try_sh("node3", &asked);
-    assert!(code != 0, "its certificate is accepted: {said}");
+    let etcdctl = "cd /etc/quorate/etcd && ETCDCTL_API=3 etcdctl --cacert ca.crt --cert member.crt --key member.key";
+    let query = format!("{etcdctl} --endpoints https://{}11:2379 get --prefix / 2>&1", demo.prefix());
+    let (code, output) = demo.try_sh("node3", &query);
+    assert!(code != 0, "its certificate is accepted: {output}");
     // `node clean` uninstalls the removed host, but refuses a member.
     let refused = demo.run(&["node", "clean", &successor, "--yes"]);
     assert!(refused.code != 0 && refused.stderr.contains("node remove node4"), "{}", refused.stderr);
-    let begun = Instant::now();
+    let started = Instant::now();
     demo.run(&["node", "clean", &format!("node3={}13", demo.prefix()), "--yes"]).expect(0);
     // Below MariaDB's TimeoutStopSec of 120 s, after which the command would succeed too.
-    assert!(begun.elapsed() < Duration::from_secs(100), "its database, which waits for the others, was asked to stop");
+    assert!(
+        started.elapsed() < Duration::from_secs(100),
+        "its database, which waits for the others, was asked to stop"
+    );
     demo.sh(
         "node3",
         "! systemctl is-active etcd mariadb haproxy keepalived nginx quorate-agent && ! test -e /etc/quorate",
@@ -523,17 +527,17 @@ fn an_unrelated_machine_at_a_lost_hosts_address_is_not_changed() {
 #[test]
 fn a_host_in_maintenance_has_no_active_role() {
     let demo = Demo::deployed_as("e2e-maintenance", EXAMPLE, HOSTS.len());
-    let led = |host: &str| {
+    let active_role_count = |host: &str| {
         let hosts = demo.run(&["node", "list", "--json"]).expect(0).json();
-        let one = hosts.as_array().unwrap().iter().find(|h| h["host"] == host).cloned().unwrap();
-        one["leads"].as_array().map_or(0, Vec::len)
+        let entry = hosts.as_array().unwrap().iter().find(|h| h["host"] == host).cloned().unwrap();
+        entry["leads"].as_array().map_or(0, Vec::len)
     };
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
-    let leader = HOSTS.into_iter().max_by_key(|host| led(host)).unwrap();
-    assert!(led(leader) > 0);
+    let leader = HOSTS.into_iter().max_by_key(|host| active_role_count(host)).unwrap();
+    assert!(active_role_count(leader) > 0);
     demo.run(&["maintenance", "enter", leader]).expect(0);
-    assert_eq!(led(leader), 0);
+    assert_eq!(active_role_count(leader), 0);
     let listed = demo.run(&["node", "list"]).expect(0).stdout;
     let row = listed.lines().find(|line| line.starts_with(&format!("{leader}  "))).unwrap();
     assert!(row.says(msg!("state-maintenance")) && !listed.says(msg!("state-degraded")), "{listed}");
@@ -551,12 +555,12 @@ fn a_host_in_maintenance_has_no_active_role() {
     writer.write(20, Duration::from_secs(20));
     demo.sh(leader, "systemctl start etcd mariadb quorate-agent haproxy nginx keepalived");
     demo.run(&["maintenance", "exit", leader]).expect(0);
-    let said = demo.status().stdout;
-    assert!(!said.says(crate::deploy::firewall::suspected()), "{said}");
+    let expected_note = demo.status().stdout;
+    assert!(!expected_note.says(crate::deploy::firewall::suspected()), "{expected_note}");
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
-    assert_eq!(led(leader), 0, "nothing moves back");
+    assert_eq!(active_role_count(leader), 0, "nothing moves back");
     let written = writer.stop();
-    // Below the writer's 5 s read timeout: the only evidence that no connection was left hanging.
+    // Below the writer's 5 s read timeout, which proves that no connection was left hanging.
     assert!(written.longest_gap < Duration::from_secs(4), "{:?}", written.longest_gap);
     for host in HOSTS {
         written.assert_on(&demo, host);
@@ -565,17 +569,18 @@ fn a_host_in_maintenance_has_no_active_role() {
     let ssh = |verb: &str, hosts: &[&str]| {
         hosts.iter().for_each(|host| drop(demo.sh(host, &format!("systemctl {verb} ssh"))))
     };
-    for (unreached, code, said) in
+    for (unreachable, code, expected_note) in
         [(&HOSTS[..], 1, msg!("note-maintenance-nobody")), (&[leader], 3, msg!("note-maintenance-unseen"))]
     {
-        ssh("stop", unreached);
+        ssh("stop", unreachable);
         let refused = demo.run(&["node", "drain", leader]).expect(code).stderr;
-        assert!(refused.says(said), "{refused}");
-        ssh("start", unreached);
+        assert!(refused.says(expected_note), "{refused}");
+        ssh("start", unreachable);
     }
 }
 
-/// The address of the virtual IP holder moves to a bridge, as Cloudpods does it (CP-3). Then a host gets another role.
+/// The address of the virtual IP's holder moves to a bridge, as in a Cloudpods installation (CP-3). Then a host gets
+/// another role.
 #[test]
 fn an_interface_or_role_change_affects_only_its_host() {
     for example in cases([EXAMPLE, REPLICATION], 1) {
@@ -597,20 +602,20 @@ fn an_interface_or_role_change_affects_only_its_host() {
             demo.sh(host, "cat /etc/keepalived/keepalived.conf").contains("interface br0")
         });
         demo.wait_for_recovery("all is healthy before an apply");
-        let concerns = |host: &str| {
-            let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
-            let steps = done["outcomes"].as_object().unwrap();
-            assert!(steps.keys().all(|step| step.contains(&format!("/{host}/"))), "{done}");
+        let assert_only_changes = |host: &str| {
+            let result = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
+            let steps = result["outcomes"].as_object().unwrap();
+            assert!(steps.keys().all(|step| step.contains(&format!("/{host}/"))), "{result}");
         };
-        concerns(host);
+        assert_only_changes(host);
         assert!(demo.sh(host, "cat /etc/keepalived/keepalived.conf").contains("interface br0"));
         demo.wait_for_recovery("all is healthy");
         writer.write(20, Duration::from_secs(20));
         writer.stop().assert_on(&demo, host);
 
-        let roles = |more: &str| format!("{}13, roles: [{more}", demo.prefix());
+        let roles = |extra: &str| format!("{}13, roles: [{extra}", demo.prefix());
         demo.edit(&roles(""), &roles("build, "));
-        concerns("node3");
+        assert_only_changes("node3");
     }
 }
 
@@ -624,10 +629,10 @@ fn an_untouched_host_takes_three_round_trips() {
     demo.apply().expect(0);
     let roles = format!("{}14, roles: [", demo.prefix());
     demo.edit(&roles, &format!("{roles}gateway, "));
-    let done = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
-    let steps = done["outcomes"].as_object().unwrap();
-    assert!(!steps.is_empty() && !steps.keys().any(|step| step.contains("/node6/")), "{done}");
+    let result = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
+    let steps = result["outcomes"].as_object().unwrap();
+    assert!(!steps.is_empty() && !steps.keys().any(|step| step.contains("/node6/")), "{result}");
     assert_eq!(demo.run(&["status", "--json"]).json()["owed"], serde_json::Value::Null);
-    let count = |key: &str| done[key]["node6"].as_u64().unwrap();
-    assert_eq!(count("roundTrips") - count("settlingRetries"), 3, "{done}");
+    let count = |key: &str| result[key]["node6"].as_u64().unwrap();
+    assert_eq!(count("roundTrips") - count("settlingRetries"), 3, "{result}");
 }

@@ -27,11 +27,11 @@ fn add_two(demo: &Demo, roles: &str) {
 }
 
 /// Kills `node remove` once the first host has left etcd, and then repeats the command.
-fn remove_with_a_kill(demo: &Demo, hosts: &str, witness: &str) {
-    let words = ["node", "remove", hosts, "--yes", "--keep-authorities"];
-    let mut removing = demo.spawn(&words);
+fn remove_with_a_kill(demo: &Demo, hosts: &str, observer: &str) {
+    let args = ["node", "remove", hosts, "--yes", "--keep-authorities"];
+    let mut removing = demo.spawn(&args);
     eventually("the first host has left etcd", LIMIT, || {
-        demo.try_sh(witness, "journalctl -b -u etcd -o cat | grep -q 'removed member'").0 == 0
+        demo.try_sh(observer, "journalctl -b -u etcd -o cat | grep -q 'removed member'").0 == 0
     });
     removing.kill().unwrap();
     removing.wait().unwrap();
@@ -40,7 +40,7 @@ fn remove_with_a_kill(demo: &Demo, hosts: &str, witness: &str) {
     eventually("the helper has ended", LIMIT, || {
         demo.try_sh(first, "pgrep -f '^/var/lib/quorate/bin/.* helper'").0 != 0
     });
-    retry_when_unlocked(|| demo.run(&words));
+    retry_when_unlocked(|| demo.run(&args));
 }
 
 /// Asserts that the cluster is healthy, etcd has exactly these members and the plan is empty.
@@ -57,17 +57,17 @@ fn assert_members(demo: &Demo, hosts: &[&str]) {
 fn assert_equal_copies(demo: &Demo, writer: Writer, hosts: &[&str]) -> Written {
     writer.write(20, LIMIT);
     let written = writer.stop();
-    let sum = |host: &str| demo.sh(host, "mariadb -NBe 'CHECKSUM TABLE platform.written'");
+    let checksum = |host: &str| demo.sh(host, "mariadb -NBe 'CHECKSUM TABLE platform.written'");
     for host in hosts {
         written.assert_on(demo, host);
-        eventually("the copies are equal", LIMIT, || sum(host) == sum(hosts[0]));
+        eventually("the copies are equal", LIMIT, || checksum(host) == checksum(hosts[0]));
     }
     println!("{} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
     written
 }
 
 #[test]
-fn galera_grows_and_shrinks_although_a_host_is_lost_on_the_way() {
+fn galera_scales_out_and_in_despite_losing_a_host() {
     let losses = [("etcd/node4/run", "node4"), ("galera/node5/run", "node5"), ("etcd/node4/run", "node1")];
     for (step, lost) in cases(losses, 1) {
         let mut demo = Demo::deployed_as("e2e-moves-galera", GALERA, FIVE.len());
@@ -93,7 +93,7 @@ fn galera_grows_and_shrinks_although_a_host_is_lost_on_the_way() {
 /// A single server with undeclared data (1 GiB in a full suite) grows to two database members on three hosts, then to
 /// three on five. It then shrinks to two members without the original host.
 #[test]
-fn replication_grows_from_one_host_to_five_and_shrinks_to_three() {
+fn replication_scales_from_one_host_to_five_and_back_to_three() {
     let demo = Demo::deployed_as("e2e-moves-replication", &SINGLE.replace("name: solo", "name: demo"), FIVE.len());
     let sql = |host: &str, text: &str| demo.sh(host, &format!("mariadb -NBe \"{text}\" mysql"));
     sql("node1", "CREATE DATABASE legacy; CREATE USER old IDENTIFIED BY 'old'; GRANT ALL ON legacy.* TO old");
@@ -153,10 +153,12 @@ fn a_replaced_primary_is_rejected_when_it_returns() {
     }
     assert_members(&demo, &others);
     assert_ne!(demo.try_sh(lost, "mariadb -NBe 'SELECT @@read_only'").1, "0\n", "it takes writes");
-    let own =
+    let client_command =
         "cd /etc/quorate/etcd && ETCDCTL_API=3 etcdctl --insecure-skip-tls-verify --cert member.crt --key member.key";
-    let asks = |host| demo.try_sh(host, &format!("{own} --endpoints https://{}14:2379 get any", demo.prefix())).0 == 0;
-    assert!(asks(others[0]) && !asks(lost), "only its certificate is refused");
+    let is_accepted = |host| {
+        demo.try_sh(host, &format!("{client_command} --endpoints https://{}14:2379 get any", demo.prefix())).0 == 0
+    };
+    assert!(is_accepted(others[0]) && !is_accepted(lost), "only its certificate is refused");
     assert_equal_copies(&demo, writer, &others);
 }
 
@@ -170,7 +172,7 @@ fn removed_lost_hosts_are_rejected_when_they_return() {
     let mut demo = Demo::with("e2e-moves-lost", &five, 6);
     demo.apply().expect(0);
     let writer = Writer::start(&demo);
-    let (lost, stay) = FIVE.split_at(2);
+    let (lost, remaining) = FIVE.split_at(2);
     let cuts: Vec<_> = lost.iter().map(|host| Cut::Host((*host).to_owned())).collect();
     demo.lab.cut(cuts[0].clone()).unwrap();
     eventually("the others go on", LIMIT, || demo.galera("node3").1 == "4");
@@ -188,26 +190,27 @@ fn removed_lost_hosts_are_rejected_when_they_return() {
     for vip in [demo.platform_vip(), demo.database_vip()] {
         eventually("they hold no address", LIMIT, || demo.holders(lost, &vip).is_empty());
     }
-    let own = "cd /etc/quorate/mariadb && timeout 5 openssl s_client -tls1_2 -cert server.crt -cert_chain server.crt -key server.key </dev/null";
-    let shakes_hands =
-        |host: &str, port: u16| demo.try_sh(host, &format!("{own} -connect {}13:{port}", demo.prefix())).0 == 0;
+    let client_command = "cd /etc/quorate/mariadb && timeout 5 openssl s_client -tls1_2 -cert server.crt -cert_chain server.crt -key server.key </dev/null";
+    let completes_handshake = |host: &str, port: u16| {
+        demo.try_sh(host, &format!("{client_command} -connect {}13:{port}", demo.prefix())).0 == 0
+    };
     for port in [2379, 2380, 4567] {
         assert!(
-            shakes_hands("node4", port) && !shakes_hands("node1", port),
+            completes_handshake("node4", port) && !completes_handshake("node1", port),
             "only their certificates are refused at {port}"
         );
     }
-    assert_members(&demo, stay);
+    assert_members(&demo, remaining);
     assert_eq!(demo.galera("node3").1, "3");
     assert_ne!(demo.try_sh("node1", "mariadb -e 'INSERT INTO platform.written VALUES (987654321)'").0, 0);
-    assert_equal_copies(&demo, writer, stay);
+    assert_equal_copies(&demo, writer, remaining);
 
     if is_full_suite() {
         // The removed hosts also had the passwords.
-        let former = demo.password("platform");
+        let old_password = demo.password("platform");
         demo.run(&["secret", "rotate", "--all", "--yes"]).expect(0);
-        assert!(connect(&demo.database_vip(), &former).is_err());
-        assert_members(&demo, stay);
+        assert!(connect(&demo.database_vip(), &old_password).is_err());
+        assert_members(&demo, remaining);
     }
 }
 
@@ -217,16 +220,16 @@ fn a_lost_host_is_reported_until_the_cas_are_rotated() {
     let mut demo = Demo::deployed_as("e2e-moves-trusted", GALERA, 4);
     let (writer, successor) = (Writer::start(&demo), format!("node4={}14", demo.prefix()));
     let file = |demo: &Demo| std::fs::read_to_string(demo.file()).unwrap();
-    let written = file(&demo);
+    let original = file(&demo);
     demo.run(&["node", "add", &successor, "--roles", "gateway"]).expect(0);
     demo.run(&["node", "remove", "node4"]).expect(0);
-    assert_eq!(file(&demo), written);
+    assert_eq!(file(&demo), original);
     assert!(demo.run(&["node", "remove", "node1,node2", "--yes"]).expect(2).stderr.says(msg!("note-remove-to-single")));
 
     demo.lab.kill("node3").unwrap();
     writer.write(20, LIMIT);
     let mut replacing = demo.spawn(&["node", "replace", "node3", &successor, "--yes", "--lost"]);
-    eventually("it has left", LIMIT, || file(&demo) != written);
+    eventually("it has left", LIMIT, || file(&demo) != original);
     replacing.kill().unwrap();
     replacing.wait().unwrap();
     retry_when_unlocked(|| demo.apply());
@@ -240,7 +243,7 @@ fn a_lost_host_is_reported_until_the_cas_are_rotated() {
     demo.run(&["node", "clean", &format!("node3={}13", demo.prefix()), "--yes"]).expect(0);
     eventually("it has gone", LIMIT, || demo.galera("node1").1 == "3");
     demo.run(&rotate).expect(0);
-    let stay = ["node1", "node2", "node4"];
-    assert_members(&demo, &stay);
-    assert!(assert_equal_copies(&demo, writer, &stay).longest_gap < PAUSE);
+    let remaining = ["node1", "node2", "node4"];
+    assert_members(&demo, &remaining);
+    assert!(assert_equal_copies(&demo, writer, &remaining).longest_gap < PAUSE);
 }

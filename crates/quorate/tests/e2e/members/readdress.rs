@@ -1,4 +1,4 @@
-//! Hosts get other names and addresses, and keep their data.
+//! Hosts are renamed and readdressed, and keep their data.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use mysql::prelude::Queryable;
 const LIMIT: Duration = Duration::from_secs(180);
 const READDRESS: [&str; 3] = ["node", "readdress", "--yes"];
 const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
-/// The first ones are those where most is at stake. They are walked in the order of their numbers.
+/// Interruption points, the riskiest first. The selected ones run in the order of their numbers.
 const STEPS: [(usize, &str, Point); 9] = [
     (4, "etcd/node2/reconnect", Point::BeforeResult),
     (6, "etcd/node1/update", Point::BeforeResult),
@@ -48,7 +48,7 @@ fn checksums(demo: &Demo, host: &str) -> String {
     sums + &demo.etcdctl(host, "get kept") + &demo.etcdctl(host, "member list | cut -d, -f1")
 }
 
-/// `status` is healthy, nothing is left to do, and every host has the data.
+/// Asserts that `status` is healthy, the plan is empty, and every host has the data.
 #[track_caller]
 fn assert_complete(demo: &Demo, before: &str) {
     eventually("the cluster is healthy", LIMIT, || demo.status().code == 0);
@@ -60,17 +60,17 @@ fn assert_complete(demo: &Demo, before: &str) {
     }
 }
 
-/// Moves the machines and edits the file. Returns the first three numbers of the former addresses.
+/// Moves the machines to another subnet and edits the file. Returns the first three octets of the old addresses.
 pub fn move_machines(demo: &mut Demo) -> String {
-    let former = demo.prefix();
+    let previous = demo.prefix();
     demo.lab.move_subnet(None).unwrap();
-    demo.edit(&former, &demo.prefix());
-    former
+    demo.edit(&previous, &demo.prefix());
+    previous
 }
 
 #[track_caller]
-fn assert_no_file_has(demo: &Demo, former: &str) {
-    let search = format!("grep -rlF {former} /etc/quorate /etc/hosts /etc/mysql /etc/keepalived /etc/systemd/system");
+fn assert_no_file_has(demo: &Demo, previous: &str) {
+    let search = format!("grep -rlF {previous} /etc/quorate /etc/hosts /etc/mysql /etc/keepalived /etc/systemd/system");
     for host in HOSTS {
         assert_eq!(demo.try_sh(host, &search).1, "", "{host}");
     }
@@ -80,7 +80,7 @@ fn assert_no_file_has(demo: &Demo, former: &str) {
 fn an_interrupted_move_to_another_subnet_is_finished_from_another_machine() {
     let mut demo = deployed("e2e-readdress-galera", model::preset(model::Preset::ThreeNode));
     let (before, cluster) = (checksums(&demo, "node1"), demo.galera("node1"));
-    let former = move_machines(&mut demo);
+    let previous = move_machines(&mut demo);
     let refused = demo.apply().expect(1);
     assert!(format!("{refused:?}").says(msg!("note-relocation-needed")), "{refused:?}");
 
@@ -99,19 +99,19 @@ fn an_interrupted_move_to_another_subnet_is_finished_from_another_machine() {
     retry_when_unlocked(|| demo.run(&READDRESS));
 
     assert_complete(&demo, &before);
-    assert_no_file_has(&demo, &former);
+    assert_no_file_has(&demo, &previous);
     demo.assert_single_etcd_and_galera();
     assert_eq!(demo.galera("node1"), cluster);
     demo.run(&["db", "backup"]).expect(0);
 }
 
 #[test]
-fn a_host_that_misses_the_move_of_a_replicated_database_follows_later() {
+fn a_host_that_is_offline_during_a_subnet_move_is_readdressed_later() {
     let mut demo = deployed("e2e-readdress-replicated", REPLICATION);
     let (before, (primary, _)) = (checksums(&demo, "node1"), demo.pair());
     let late = HOSTS.into_iter().find(|host| *host != primary && *host != "node3").unwrap();
     demo.lab.kill_all(&HOSTS).unwrap();
-    let former = move_machines(&mut demo);
+    let previous = move_machines(&mut demo);
     demo.lab.start_all(&HOSTS.into_iter().filter(|host| *host != late).collect::<Vec<_>>()).unwrap();
 
     let refused = demo.run(&READDRESS).expect(1);
@@ -119,9 +119,9 @@ fn a_host_that_misses_the_move_of_a_replicated_database_follows_later() {
     let without = [&READDRESS[..], &["--without", late]].concat();
     kill_command_at(&demo, &without, "etcd/node3/update", Point::BeforeAction);
     eventually("the killed run has lost its lock", LIMIT, || {
-        let ended = demo.run(&without);
-        assert!(ended.code == 3 || ended.stderr.says(msg!("note-lock-held")), "{ended:?}");
-        ended.code == 3
+        let result = demo.run(&without);
+        assert!(result.code == 3 || result.stderr.says(msg!("note-lock-held")), "{result:?}");
+        result.code == 3
     });
     demo.assert_both_vips_answer();
     assert!(demo.status().stdout.contains("relocation-incomplete"));
@@ -129,21 +129,21 @@ fn a_host_that_misses_the_move_of_a_replicated_database_follows_later() {
     demo.lab.start(late).unwrap();
     demo.run(&READDRESS).expect(0);
     assert_complete(&demo, &before);
-    assert_no_file_has(&demo, &former);
+    assert_no_file_has(&demo, &previous);
     demo.run(&["db", "backup"]).expect(0);
 }
 
-/// `active` returns the host that takes the writes.
-fn one_host_at_a_time(name: &str, example: &str, active: fn(&Demo) -> String) {
+/// Readdresses one host and renames another while clients write. `active` returns the current writer.
+fn readdress_and_rename_online(name: &str, example: &str, active: fn(&Demo) -> String) {
     let mut demo = deployed(name, example);
     let before = checksums(&demo, "node1");
     let writer = Writer::start(&demo);
 
     let moved = HOSTS.into_iter().rfind(|host| *host != active(&demo)).unwrap();
-    let (former, address) = (demo.lab.host(moved).unwrap().address, format!("{}23", demo.prefix()));
+    let (previous, address) = (demo.lab.host(moved).unwrap().address, format!("{}23", demo.prefix()));
     demo.run(&["node", "drain", moved]).expect(0);
     demo.lab.readdress(moved, address.parse().unwrap()).unwrap();
-    demo.edit(&format!("{former},"), &format!("{address},"));
+    demo.edit(&format!("{previous},"), &format!("{address},"));
     demo.run(&READDRESS).expect(0);
     writer.write(20, LIMIT);
 
@@ -154,7 +154,7 @@ fn one_host_at_a_time(name: &str, example: &str, active: fn(&Demo) -> String) {
     writer.write(20, LIMIT);
 
     let written = writer.stop();
-    // The gap is the only evidence that the cluster stayed online: each command takes longer than this.
+    // Each command takes longer than this limit, so it proves that the cluster stayed online.
     assert!(written.longest_gap < Duration::from_secs(20), "{:?}", written.longest_gap);
     assert!(demo.cluster().host(&"db1".into()).is_some());
     assert!(demo.etcdctl("node1", "member list").contains(", db1, "));
@@ -165,10 +165,10 @@ fn one_host_at_a_time(name: &str, example: &str, active: fn(&Demo) -> String) {
 #[test]
 fn a_galera_host_is_readdressed_and_another_renamed_while_clients_write() {
     let writer = |demo: &Demo| demo.sh("node1", "mariadb -NBe 'SELECT host FROM quorate.writer'").trim().to_owned();
-    one_host_at_a_time("e2e-rename-galera", model::preset(model::Preset::ThreeNode), writer);
+    readdress_and_rename_online("e2e-rename-galera", model::preset(model::Preset::ThreeNode), writer);
 }
 
 #[test]
 fn a_replica_is_readdressed_and_the_primary_renamed_while_clients_write() {
-    one_host_at_a_time("e2e-rename-replicated", REPLICATION, |demo| demo.pair().0);
+    readdress_and_rename_online("e2e-rename-replicated", REPLICATION, |demo| demo.pair().0);
 }

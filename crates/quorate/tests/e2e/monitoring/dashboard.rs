@@ -28,23 +28,23 @@ impl Dashboard {
     fn read(&self, title: &str) -> BTreeMap<String, String> {
         let panel = self.panels.iter().find(|panel| panel["title"] == title).unwrap();
         let mappings = &panel["fieldConfig"]["defaults"]["mappings"][0]["options"];
-        let mut shown = BTreeMap::new();
+        let mut displayed = BTreeMap::new();
         for target in panel["targets"].as_array().unwrap() {
             for series in self.prometheus.series(target["expr"].as_str().unwrap()).unwrap() {
                 let host = series["metric"]["host"].as_str().unwrap_or_default();
                 let value = series["value"][1].as_str().unwrap();
                 let text = mappings[value]["text"].as_str().unwrap_or(value);
-                shown.insert(target["legendFormat"].as_str().unwrap().replace("{{host}}", host), text.to_owned());
+                displayed.insert(target["legendFormat"].as_str().unwrap().replace("{{host}}", host), text.to_owned());
             }
         }
-        shown
+        displayed
     }
 
     fn panel(&self, id: &str) -> BTreeMap<String, String> {
         self.read(&self.texts.plain(id))
     }
 
-    /// Pairs of what the dashboard shows and what `status` reports, where they differ.
+    /// The values that differ between the dashboard and `status`, as pairs.
     fn differences(&self, demo: &Demo, status: &Value) -> Vec<(String, String)> {
         let (texts, mut pairs) = (&self.texts, Vec::new());
         let list = |key: &str| status[key].as_array().unwrap();
@@ -62,19 +62,19 @@ impl Dashboard {
         }
         let hosts = self.panel("dashboard-hosts");
         for host in list("hosts") {
-            let (sign, state) = match host["state"].as_str().unwrap() {
+            let (symbol, state) = match host["state"].as_str().unwrap() {
                 "healthy" => ("✓", "state-healthy"),
                 "degraded" => ("▲", "state-degraded"),
                 _ => ("✗", "state-unreachable"),
             };
-            pairs.push((hosts[host["host"].as_str().unwrap()].clone(), format!("{sign} {}", texts.plain(state))));
+            pairs.push((hosts[host["host"].as_str().unwrap()].clone(), format!("{symbol} {}", texts.plain(state))));
         }
         let members = self.panel("dashboard-members");
         // The agents check that HAProxy runs, whereas `status` also requires it to have a writer.
         let comparable = |component: &&Value| status["state"] != "lost" || component["component"] != "balancer";
         for component in list("components").iter().filter(comparable) {
             let name = report::words::component(texts, component["component"].as_str().unwrap());
-            pairs.extend(members.get(&name).map(|shown| (shown.clone(), component["healthy"].to_string())));
+            pairs.extend(members.get(&name).map(|displayed| (displayed.clone(), component["healthy"].to_string())));
         }
         // Without quorum, addresses are released and taken again, so only a working cluster has stable holders.
         if status["state"] != "lost" {
@@ -84,28 +84,29 @@ impl Dashboard {
             };
             pairs.push((self.panel("dashboard-writer").into_keys().collect(), leaders("writer")));
             for (endpoint, vip) in demo.cluster().vips() {
-                let shown = self.read(&format!("{} ({})", endpoint.name, vip.address));
-                pairs.push((shown.into_keys().collect(), leaders(&format!("vip-{}", endpoint.name))));
+                let displayed = self.read(&format!("{} ({})", endpoint.name, vip.address));
+                pairs.push((displayed.into_keys().collect(), leaders(&format!("vip-{}", endpoint.name))));
             }
         }
-        pairs.retain(|(shown, expected)| shown != expected);
+        pairs.retain(|(displayed, expected)| displayed != expected);
         pairs
     }
 
-    /// Waits until `status` has this state and this tolerance for the database, and the dashboard agrees with all of it.
+    /// Waits until `status` has this state and database margin, and the dashboard agrees with all of it.
     #[track_caller]
-    fn agrees_with_status(&self, demo: &Demo, state: &str, database: Option<u64>) {
+    fn agrees_with_status(&self, demo: &Demo, state: &str, expected_margin: Option<u64>) {
         eventually(&format!("the dashboard shows the {state} cluster as status does"), LIMIT, || {
             let status = demo.status().json();
             let differences = self.differences(demo, &status);
             println!("{}: {differences:?}", status["state"]);
             let mut rows = status["capabilities"].as_array().unwrap().iter();
             let margin = rows.find(|row| row["capability"] == "database").unwrap()["margin"].as_u64();
-            status["state"] == state && margin == database && differences.is_empty()
+            status["state"] == state && margin == expected_margin && differences.is_empty()
         });
     }
 
-    /// Every query has a result, except those of the tables, which list problems. -1 stands for a missing series.
+    /// Asserts that every query has a result, except those of the tables, which list problems. -1 stands for a missing
+    /// series.
     fn has_all_data(&self) {
         for panel in &self.panels {
             let has_data = |series: Vec<Value>| match panel["type"] == "table" {
@@ -118,16 +119,19 @@ impl Dashboard {
         }
     }
 
-    /// Kills the writer and returns its name. Its readings, and only those, must change to "no data".
+    /// Kills the writer and returns its name. Its values, and only those, must change to "no data".
     fn follows_the_loss_of_the_writer(&self, demo: &mut Demo) -> String {
         let writer = self.panel("dashboard-writer").into_keys().next().unwrap();
         demo.lab.kill(&writer).unwrap();
         self.agrees_with_status(demo, "degraded", Some(0));
         for id in ["dashboard-database-members", "dashboard-disk-free", "dashboard-certificate-cluster"] {
-            let shown = self.panel(id);
+            let displayed = self.panel(id);
             let is_missing = |text: &String| text.ends_with(&self.texts.plain("dashboard-no-data"));
-            assert!(shown.values().any(is_missing), "{shown:?}");
-            assert!(shown.iter().all(|(name, text)| name.starts_with(&writer) == is_missing(text)), "{shown:?}");
+            assert!(displayed.values().any(is_missing), "{displayed:?}");
+            assert!(
+                displayed.iter().all(|(name, text)| name.starts_with(&writer) == is_missing(text)),
+                "{displayed:?}"
+            );
         }
         writer
     }

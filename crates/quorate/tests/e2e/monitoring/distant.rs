@@ -7,7 +7,7 @@ use crate::large::cluster_file;
 use crate::support::{Demo, eventually};
 
 const ROUND_TRIP: Duration = Duration::from_millis(200);
-/// Like a name server that times out: once while sshd authenticates, and once while it opens the session.
+/// Simulates a name server that times out: once while sshd authenticates, and once while it opens the session.
 const SLOW_LOGIN: &str = "sed -i -e '1i account optional pam_exec.so /bin/sleep 6' \
                           -e '1i session optional pam_exec.so type=open_session /bin/sleep 6' /etc/pam.d/sshd";
 
@@ -22,24 +22,24 @@ fn a_slow_link_and_a_slow_login_are_not_an_outage() {
     let mut demo = Demo::with("e2e-distant", &cluster_file(6), 6);
     demo.sh("node4", &format!("cat > /root/delay.py <<'END'\n{}END", include_str!("../fixtures/delay.py")));
     demo.sh("node4", &format!("systemd-run python3 /root/delay.py {}", ROUND_TRIP.as_secs_f64() / 2.0));
-    let far = SocketAddr::new(demo.cluster().hosts[3].address, 22);
+    let ssh_address = SocketAddr::new(demo.cluster().hosts[3].address, 22);
     eventually("the link is delayed", Duration::from_secs(30), || {
-        let begun = Instant::now();
-        TcpStream::connect_timeout(&far, Duration::from_secs(1)).is_ok() && begun.elapsed() >= ROUND_TRIP
+        let started = Instant::now();
+        TcpStream::connect_timeout(&ssh_address, Duration::from_secs(1)).is_ok() && started.elapsed() >= ROUND_TRIP
     });
     demo.apply().expect(0);
 
     demo.sh("node4", SLOW_LOGIN);
-    let begun = Instant::now();
+    let started = Instant::now();
     assert_eq!(unreachable(&demo, 0), [""; 0]);
-    assert!(begun.elapsed() >= Duration::from_secs(12), "the login was not slow: {:?}", begun.elapsed());
+    assert!(started.elapsed() >= Duration::from_secs(12), "the login was not slow: {:?}", started.elapsed());
     demo.apply().expect(0);
 
     demo.sh("node4", "sed -i /pam_exec/d /etc/pam.d/sshd");
     demo.lab.kill("node5").unwrap();
     demo.lab.pause("node6").unwrap();
-    let begun = Instant::now();
+    let started = Instant::now();
     assert_eq!(unreachable(&demo, 3), ["node5", "node6"]);
-    // The duration is the only evidence that these hosts did not get the time of a slow login.
-    assert!(begun.elapsed() < Duration::from_secs(15), "{:?}", begun.elapsed());
+    // Only the duration proves that lost hosts do not get the longer timeout of a slow login.
+    assert!(started.elapsed() < Duration::from_secs(15), "{:?}", started.elapsed());
 }

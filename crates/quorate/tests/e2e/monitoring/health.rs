@@ -23,7 +23,7 @@ fn add_webhook(demo: &Demo) -> Inbox {
 }
 
 #[test]
-fn growth_is_not_reported_as_an_outage() {
+fn adding_hosts_is_not_reported_as_an_outage() {
     let demo = Demo::of("e2e-health-growth", model::Preset::Single, 3);
     let hook = add_webhook(&demo);
     demo.apply().expect(0);
@@ -45,7 +45,7 @@ fn growth_is_not_reported_as_an_outage() {
     demo.apply().expect(0);
     eventually("the last message is an all-clear", LIMIT, || events().last().unwrap()["state"] == "healthy");
 
-    // Galera has one member again, as it has for as long as the first joiner copies a large database.
+    // Reduces Galera to one member again, as while the first joiner copies a large database.
     for host in ["node3", "node2"] {
         demo.sh(host, "systemctl mask --runtime --now mariadb");
     }

@@ -25,13 +25,13 @@ pub struct Inbox {
 
 impl Inbox {
     /// Starts the server and returns its port.
-    pub fn serve(&self, demo: &Demo, speak: fn(&mut BufReader<TcpStream>, bool) -> Option<String>) -> u16 {
+    pub fn serve(&self, demo: &Demo, protocol: fn(&mut BufReader<TcpStream>, bool) -> Option<String>) -> u16 {
         let listener = TcpListener::bind((demo.lab.operator(), 0)).unwrap();
         let (port, inbox) = (listener.local_addr().unwrap().port(), self.clone());
         std::thread::spawn(move || {
             for stream in listener.incoming().flatten() {
                 stream.set_read_timeout(Some(Duration::from_secs(5))).unwrap();
-                let message = speak(&mut BufReader::new(stream), inbox.refuses.load(Ordering::SeqCst));
+                let message = protocol(&mut BufReader::new(stream), inbox.refuses.load(Ordering::SeqCst));
                 inbox.taken.lock().unwrap().extend(message);
             }
         });
@@ -66,19 +66,19 @@ fn smtp(stream: &mut BufReader<TcpStream>, _refuses: bool) -> Option<String> {
         stream.get_mut().write_all(b"250 ok\r\n").ok()?;
     }
     stream.get_mut().write_all(b"354 go on\r\n").ok()?;
-    let letter = read_until(stream, "\r\n.\r\n")?;
+    let email = read_until(stream, "\r\n.\r\n")?;
     stream.get_mut().write_all(b"250 taken\r\n").ok()?;
-    Some(letter)
+    Some(email)
 }
 
 #[test]
 fn each_event_is_sent_once_by_a_surviving_host() {
     let mut demo = Demo::fresh("e2e-notify");
-    let (hook, mail, here) = (Inbox::default(), Inbox::default(), demo.lab.operator());
+    let (hook, mail, local_address) = (Inbox::default(), Inbox::default(), demo.lab.operator());
     let url = demo.directory().join("url");
-    std::fs::write(&url, format!("http://{here}:{}/hook?key={TOKEN}\n", hook.serve(&demo, http))).unwrap();
+    std::fs::write(&url, format!("http://{local_address}:{}/hook?key={TOKEN}\n", hook.serve(&demo, http))).unwrap();
     let email = format!(
-        "{{ server: {here}, port: {}, tls: none, from: q@example.com, to: [ops@example.com] }}",
+        "{{ server: {local_address}, port: {}, tls: none, from: q@example.com, to: [ops@example.com] }}",
         mail.serve(&demo, smtp)
     );
     let notify = format!("  notify:\n    webhook: {{ urlFrom: {{ file: {} }} }}\n    email: {email}\n", url.display());
@@ -105,9 +105,9 @@ fn each_event_is_sent_once_by_a_surviving_host() {
     demo.apply().expect(0);
     eventually("both have a second message", MINUTE, || events().len() == 2 && mail.taken().len() == 2);
     // If a sender dies before its peers learn of the delivery, the message is sent twice with the same ID.
-    let owes =
+    let has_pending =
         |host: &&str| demo.sh(host, "cat /var/lib/quorate/notify/ledger.json").matches("\"owed\":[]").count() != 2;
-    eventually("all know that it was sent", MINUTE, || !HOSTS.iter().any(owes));
+    eventually("all know that it was sent", MINUTE, || !HOSTS.iter().any(has_pending));
     let mut watcher = Command::new(env!("CARGO_BIN_EXE_quorate"))
         .arg("watch")
         .arg(demo.file())
@@ -117,19 +117,19 @@ fn each_event_is_sent_once_by_a_surviving_host() {
         .unwrap();
 
     eventually("the watcher has tried its ways", MINUTE, || events().len() == 3 && mail.taken().len() == 3);
-    let (password, begun) = (demo.password("platform"), Instant::now());
+    let (password, started) = (demo.password("platform"), Instant::now());
     demo.lab.kill_all(&HOSTS[..2]).unwrap();
-    let told = |count: usize| {
+    let await_messages = |count: usize| {
         let since = Instant::now();
         while (events().len() < count || mail.taken().len() < count) && since.elapsed() < MINUTE {
             std::thread::sleep(Duration::from_millis(200));
         }
     };
-    told(4);
-    println!("two of three: {:?}", begun.elapsed());
+    await_messages(4);
+    println!("two of three: {:?}", started.elapsed());
     demo.lab.kill("node3").unwrap();
-    told(5);
-    let (so_far, letters) = (events(), mail.taken());
+    await_messages(5);
+    let (first_events, emails) = (events(), mail.taken());
     if is_full_suite() {
         // All hosts of a healthy site fail at once.
         demo.lab.start_all(&HOSTS).unwrap();
@@ -148,14 +148,14 @@ fn each_event_is_sent_once_by_a_surviving_host() {
     watcher.kill().unwrap();
     watcher.wait().unwrap();
 
-    let events = so_far;
+    let events = first_events;
     let states: Vec<_> = events.iter().map(|event| event["state"].as_str().unwrap()).collect();
-    assert_eq!((states, letters.len()), (vec!["healthy", "healthy", "healthy", "lost", "lost"], 5), "{events:#?}");
+    assert_eq!((states, emails.len()), (vec!["healthy", "healthy", "healthy", "lost", "lost"], 5), "{events:#?}");
     let text = events[3]["text"].as_str().unwrap();
     assert!(
         text.contains("MariaDB Galera") && text.contains("node1, node2") && events[3]["seenFrom"] == "node3",
         "{text}"
     );
     assert_eq!(events[4]["alerts"][0], "QuorateSiteLost");
-    assert!(letters[3].says(msg!("note-event-down", cluster = "demo").on("Subject")), "{}", letters[3]);
+    assert!(emails[3].says(msg!("note-event-down", cluster = "demo").on("Subject")), "{}", emails[3]);
 }

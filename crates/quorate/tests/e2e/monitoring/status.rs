@@ -20,19 +20,19 @@ fn preflight_and_status_report_each_fault() {
     demo.edit("galera: {}", "galera: { maxConnections: 60 }");
     demo.apply().expect(0);
     healthy(&demo);
-    changed_host_key(&demo);
-    wrong_name_resolution(&demo);
+    a_changed_host_key_is_reported(&demo);
+    wrong_name_resolution_is_reported(&demo);
     exhaustion::a_large_table_is_changed(&demo);
     exhaustion::connections_run_out(&demo);
-    dropped_schema(&demo);
-    full_etcd(&demo);
-    dead_host(&mut demo);
+    a_dropped_schema_is_reported(&demo);
+    a_full_etcd_is_reported(&demo);
+    a_dead_host_is_reported(&mut demo);
     failover(&mut demo);
-    quorum_loss(&mut demo);
+    quorum_loss_is_reported(&mut demo);
 }
 
 /// A host's key differs from the pinned one. `apply` changes nothing, and `status` still checks the other hosts.
-fn changed_host_key(demo: &Demo) {
+fn a_changed_host_key_is_reported(demo: &Demo) {
     let key = "/etc/ssh/ssh_host_ed25519_key";
     demo.sh(
         "node3",
@@ -41,26 +41,26 @@ fn changed_host_key(demo: &Demo) {
         ),
     );
     demo.run(&["apply", "--yes"]).expect(1);
-    let said = demo.run(&["status"]).expect(3).stdout;
-    assert!(said.says(msg!("note-ssh-host-key-changed")) && said.contains("known_hosts"), "{said}");
-    assert!(said.lines().any(|l| l.starts_with("node1 ") && l.says(msg!("state-healthy"))), "{said}");
+    let output = demo.run(&["status"]).expect(3).stdout;
+    assert!(output.says(msg!("note-ssh-host-key-changed")) && output.contains("known_hosts"), "{output}");
+    assert!(output.lines().any(|l| l.starts_with("node1 ") && l.says(msg!("state-healthy"))), "{output}");
     demo.sh("node3", "systemctl stop ssh");
-    let said = demo.run(&["status"]).expect(3).stdout;
-    assert!(said.says(msg!("note-ssh-connection-refused")) && !said.contains("--lost"), "{said}");
+    let output = demo.run(&["status"]).expect(3).stdout;
+    assert!(output.says(msg!("note-ssh-connection-refused")) && !output.contains("--lost"), "{output}");
     demo.sh("node3", "mv /run/keys/* /etc/ssh; systemctl restart ssh");
     demo.run(&["status"]).expect(0);
 }
 
 /// The endpoint responds, but two hosts resolve its name incorrectly or not at all.
-fn wrong_name_resolution(demo: &Demo) {
+fn wrong_name_resolution_is_reported(demo: &Demo) {
     demo.sh("node2", "sed -i '1i 192.0.2.7 platform.example.com' /etc/hosts");
     demo.sh("node3", "sed -i '/quorate demo: begin/,$d' /etc/hosts");
-    let said = demo.run(&["status"]).expect(3).stdout;
+    let output = demo.run(&["status"]).expect(3).stdout;
     assert!(
-        said.says(msg!("note-name-twice", name = "platform.example.com", found = "192.0.2.7", line = 1).on("node2")),
-        "{said}"
+        output.says(msg!("note-name-twice", name = "platform.example.com", found = "192.0.2.7", line = 1).on("node2")),
+        "{output}"
     );
-    assert!(said.says(msg!("note-names-missing", names = "database.demo*").on("node3")), "{said}");
+    assert!(output.says(msg!("note-names-missing", names = "database.demo*").on("node3")), "{output}");
     let missing = "quorate_probe_ok{component=\"names\",name=\"listed\",cluster=\"demo\"} 0";
     eventually("one agent reports missing names", Duration::from_secs(30), || {
         scrape(demo).iter().filter(|text| text.contains(missing)).count() == 1
@@ -87,8 +87,8 @@ fn run_locally(argv: &[&str]) -> String {
 /// The interface of this machine on the lab's network.
 fn bridge(demo: &Demo) -> String {
     let all = run_locally(&["ip", "-4", "-o", "address"]);
-    let own = format!(" {}/", demo.lab.operator());
-    let line = all.lines().find(|l| l.contains(&own)).unwrap();
+    let needle = format!(" {}/", demo.lab.operator());
+    let line = all.lines().find(|l| l.contains(&needle)).unwrap();
     line.split_whitespace().nth(1).unwrap().to_owned()
 }
 
@@ -103,7 +103,7 @@ fn preflight(demo: &Demo) {
     demo.sh("node3", &format!("echo {} > /etc/machine-id", before[0].lines().nth(1).unwrap()));
     run_locally(&["ip", "address", "add", &format!("{database}/24"), "dev", &bridge]);
     let found = demo.run(&["check", "--hosts", "--json"]);
-    let words = demo.run(&["check", "--hosts"]);
+    let output = demo.run(&["check", "--hosts"]);
     run_locally(&["ip", "address", "del", &format!("{database}/24"), "dev", &bridge]);
     demo.sh("node1", "systemctl stop stranger");
     demo.sh("node2", &format!("ip address del {platform}/24 dev host0; hostname node2"));
@@ -125,7 +125,7 @@ fn preflight(demo: &Demo) {
     ] {
         assert!(codes.contains(&expected), "{expected:?} is not in {codes:#?}");
     }
-    let words = words.expect(1).stdout;
+    let output = output.expect(1).stdout;
     for text in [
         platform.as_str().into(),
         database.as_str().into(),
@@ -133,7 +133,7 @@ fn preflight(demo: &Demo) {
         "wrong".into(),
         "machine-id".into(),
     ] {
-        assert!(words.says(&text), "{text:?}: {words}");
+        assert!(output.says(&text), "{text:?}: {output}");
     }
     let clean = demo.run(&["check", "--hosts", "--json"]).expect(0).json();
     let errors: Vec<_> = clean.as_array().unwrap().iter().filter(|f| f["severity"] == "error").collect();
@@ -166,21 +166,21 @@ fn healthy(demo: &Demo) {
         &["etcd".into(), "3/3".into()],
         &["node3".into(), "control,gateway,database".into(), msg!("state-healthy")],
     ] {
-        let has = |l: &&str| columns.iter().all(|c| l.says(c));
-        assert!(text.lines().any(|l| has(&l)), "{columns:?}: {text}");
+        let has_columns = |l: &&str| columns.iter().all(|c| l.says(c));
+        assert!(text.lines().any(|l| has_columns(&l)), "{columns:?}: {text}");
     }
     // After the deployment, Quorate's own services cause no findings.
     demo.run(&["check", "--hosts"]).expect(0);
 }
 
-/// `status` reports a dead host and the remaining margins. bench/failover.py holds the ceiling for its duration.
-fn dead_host(demo: &mut Demo) {
+/// `status` reports a dead host and the remaining margins. bench/failover.py enforces the limit for its duration.
+fn a_dead_host_is_reported(demo: &mut Demo) {
     let holders = [demo.platform_vip(), demo.database_vip()].map(|v| demo.holders(&HOSTS, &v)[0]);
     let victim = *HOSTS.iter().rev().find(|h| !holders.contains(h)).unwrap();
     demo.lab.kill(victim).unwrap();
     eventually("the others have settled", Duration::from_secs(30), || {
-        let ended = demo.status();
-        ended.code == 3 && capability(&ended.json(), "database")["margin"] == 0
+        let result = demo.status();
+        result.code == 3 && capability(&result.json(), "database")["margin"] == 0
     });
     // The verdict is stable.
     for _ in 0..5 {
@@ -207,22 +207,22 @@ fn failover(demo: &mut Demo) {
     let vip = demo.database_vip();
     let victim = demo.holders(&HOSTS, &vip)[0];
     demo.lab.kill(victim).unwrap();
-    let begun = Instant::now();
+    let started = Instant::now();
     let mut last: Option<Ended> = None;
     let mut codes = Vec::new();
-    while begun.elapsed() < Duration::from_secs(12) {
-        let ended = demo.status();
-        let status = ended.json();
-        assert_ne!(status["state"], "healthy", "{:?} after the loss: {status:#}", begun.elapsed());
+    while started.elapsed() < Duration::from_secs(12) {
+        let result = demo.status();
+        let status = result.json();
+        assert_ne!(status["state"], "healthy", "{:?} after the loss: {status:#}", started.elapsed());
         assert_ne!(capability(&status, "database")["state"], "healthy", "{status:#}");
         assert_eq!(host(&status, victim)["reached"], false, "{status:#}");
         let code = match status["state"].as_str().unwrap() {
             "degraded" => 3,
             _ => 4,
         };
-        assert_eq!(ended.code, code);
+        assert_eq!(result.code, code);
         codes.push(code);
-        last = Some(ended);
+        last = Some(result);
         std::thread::sleep(Duration::from_millis(200));
     }
     println!("exit codes during the failover: {codes:?}");
@@ -235,19 +235,19 @@ fn failover(demo: &mut Demo) {
 }
 
 /// All servers work, but the application's schema was dropped.
-fn dropped_schema(demo: &Demo) {
+fn a_dropped_schema_is_reported(demo: &Demo) {
     demo.sh("node1", "mariadb -e 'DROP DATABASE platform'");
-    let words = demo.run(&["status"]).expect(3).stdout;
+    let output = demo.run(&["status"]).expect(3).stdout;
     assert!(
-        words.says(msg!("note-schemas-missing", schemas = "platform*")) && words.contains("quorate db restore"),
-        "{words}"
+        output.says(msg!("note-schemas-missing", schemas = "platform*")) && output.contains("quorate db restore"),
+        "{output}"
     );
     demo.apply().expect(0);
     demo.status().expect(0);
 }
 
 /// Above its quota, etcd serves reads but refuses writes, so coordination is lost.
-fn full_etcd(demo: &Demo) {
+fn a_full_etcd_is_reported(demo: &Demo) {
     assert_eq!(demo.etcdctl("node1", "get --prefix --keys-only quorate/probe").trim(), "", "probes write nothing");
     // etcd raises this alarm itself at the first write above the quota.
     let alarm = r#"
@@ -261,8 +261,8 @@ web.urlopen(web.Request("https://127.0.0.1:2379/v3/maintenance/alarm", order), c
     assert!(demo.etcdctl("node2", "get --prefix --limit=1 ''").is_ascii(), "it is read");
     let status = demo.status().expect(4).json();
     assert_eq!(capability(&status, "coordination")["state"], "lost", "{status:#}");
-    let words = demo.run(&["status"]).expect(4).stdout;
-    assert!(words.says(msg!("note-etcd-full")) && words.contains("NOSPACE"), "{words}");
+    let output = demo.run(&["status"]).expect(4).stdout;
+    assert!(output.says(msg!("note-etcd-full")) && output.contains("NOSPACE"), "{output}");
     eventually("the alert fires", Duration::from_secs(10), || alert(demo, "etcd") == Some(Level::Lost));
     demo.etcdctl("node1", "alarm disarm");
     eventually("etcd takes writes again", Duration::from_secs(10), || demo.status().code == 0);
@@ -296,36 +296,36 @@ fn alert(demo: &Demo, component: &str) -> Option<Level> {
 }
 
 /// Two of three hosts fail. Capabilities that need a quorum are lost, the exit code shows it, and an alert fires.
-fn quorum_loss(demo: &mut Demo) {
+fn quorum_loss_is_reported(demo: &mut Demo) {
     eventually("no alert fires", Duration::from_secs(10), || alert(demo, "galera").is_none());
-    let well = scrape(demo);
+    let metrics = scrape(demo);
     for (name, value) in [("cluster_size", 3), ("local_state", 4), ("ready", 1)] {
         let line = format!("quorate_galera_{name}{{cluster=\"demo\"}} {value}\n");
-        assert!(well.iter().all(|text| text.contains(&line)), "{line}: {well:#?}");
+        assert!(metrics.iter().all(|text| text.contains(&line)), "{line}: {metrics:#?}");
     }
     let canary = |text: &String| {
         let name = "quorate_canary_age_milliseconds{cluster=\"demo\"} ";
         let age = text.lines().find_map(|l| l.strip_prefix(name)?.parse::<u64>().ok());
         age.is_some_and(|age| age < 5000)
     };
-    assert!(well.iter().all(canary), "what the writer writes is read back on each member: {well:#?}");
+    assert!(metrics.iter().all(canary), "what the writer writes is read back on each member: {metrics:#?}");
     demo.lab.kill_all(&["node1", "node2"]).unwrap();
-    let begun = Instant::now();
+    let started = Instant::now();
     eventually("the alert fires", Duration::from_secs(10), || alert(demo, "galera") == Some(Level::Lost));
-    println!("alert {:?} after the loss of two of three", begun.elapsed());
+    println!("alert {:?} after the loss of two of three", started.elapsed());
     eventually("status says what is lost", Duration::from_secs(30), || {
-        let ended = demo.status();
-        let status = ended.json();
-        ended.code == 4 && ["coordination", "database"].iter().all(|c| capability(&status, c)["state"] == "lost")
+        let result = demo.status();
+        let status = result.json();
+        result.code == 4 && ["coordination", "database"].iter().all(|c| capability(&status, c)["state"] == "lost")
     });
-    println!("status lost {:?} after the loss of two of three", begun.elapsed());
+    println!("status lost {:?} after the loss of two of three", started.elapsed());
     let status = demo.status().expect(4).json();
     assert_eq!(capability(&status, "database")["margin"], Value::Null);
     eventually("the survivor knows that it has no quorum", Duration::from_secs(10), || {
         scrape(demo)[0].contains("quorate_galera_primary{cluster=\"demo\"} 0\n")
     });
     demo.lab.kill("node3").unwrap();
-    let nobody = demo.status().expect(4).json();
-    assert_eq!(nobody["state"], "lost");
-    assert!(nobody["hosts"].as_array().unwrap().iter().all(|h| h["reached"] == false));
+    let all_down = demo.status().expect(4).json();
+    assert_eq!(all_down["state"], "lost");
+    assert!(all_down["hosts"].as_array().unwrap().iter().all(|h| h["reached"] == false));
 }

@@ -26,8 +26,8 @@ spec:
     - { name: tagged, vip: 10.88.2.102, ports: [443], tls: {}, candidates: [node1, node2] }
 ";
 
-/// Moves the address of host2 to VLAN 7 on a bond of that card. Removes nft, whose emulated start exceeds the probe
-/// timeout.
+/// Moves the address of the interface host2 to VLAN 7 on a bond of that interface. Removes nft, which starts too slowly
+/// under emulation for the probe timeout.
 const BOND: &str = "set -e
 address=$(ip -4 -o address show dev host2 | awk '{ print $4 }')
 ip address flush dev host2
@@ -40,7 +40,7 @@ ip link set uplink.7 up
 ip address add $address dev uplink.7
 rm /usr/sbin/nft";
 
-/// How often keepalived has given up an address because the emulator was too slow for its health check.
+/// How often keepalived has released an address because its health check timed out under emulation.
 fn missed_checks(demo: &Demo, host: &str) -> usize {
     demo.sh(host, "journalctl -u keepalived -o cat").matches("timed_out").count()
 }
@@ -79,7 +79,7 @@ fn holder_and_standby(demo: &Demo, vip: &str) -> (&'static str, &'static str) {
 }
 
 #[test]
-fn a_vlan_over_a_bond_and_lvs_lose_their_links() {
+fn vips_on_a_bonded_vlan_and_on_lvs_fail_over_when_a_link_is_lost() {
     let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-networks-emulated", 3) };
     let mut demo = Demo::with_networks(FILE, ["service", "tagged"], options);
     DIRECTORS.iter().for_each(|host| drop(demo.sh(host, BOND)));
@@ -92,11 +92,11 @@ fn a_vlan_over_a_bond_and_lvs_lose_their_links() {
     assert!(demo.sh(holder, "ip -4 -o address show dev uplink.7").contains(&vip));
     demo.sh(standby, &connect);
     let cut = |demo: &mut Demo, holder: &str| drop(demo.sh(holder, "ip link set host2 down"));
-    let former = fails_over_and_stays(&mut demo, &vip, cut, |demo, holder| {
+    let previous = fails_over_and_stays(&mut demo, &vip, cut, |demo, holder| {
         eventually("status reports the link", LIMIT, || demo.reported().1.contains("link-no-carrier"));
         demo.sh(holder, "ip link set host2 up");
     });
-    demo.sh(former, &connect);
+    demo.sh(previous, &connect);
 
     let vip = demo.platform_vip();
     let is_served = || http_request(&format!("{vip}:80"), "GET /.quorate/healthz", HOST).0 == 200;

@@ -1,4 +1,5 @@
-//! One host with packet loss, an MTU black hole or a flapping link does not disrupt virtual IPs, etcd, storage or singletons.
+//! One host with packet loss, an MTU black hole or a flapping link does not disrupt virtual IPs, etcd, storage or
+//! singletons.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
@@ -30,7 +31,7 @@ spec:
       role: control
       run: { once: true, storage: true, user: root, command: [/bin/sleep, infinity] }
 ";
-/// It has the highest VRRP priority.
+/// The host with the highest VRRP priority.
 const SICK: &str = "node1";
 const HEALTHY: [&str; 2] = ["node2", "node3"];
 const LIMIT: Duration = Duration::from_secs(60);
@@ -55,7 +56,7 @@ fn an_impaired_host_is_reported_and_gives_up_its_roles() {
     ] {
         move_singleton_to_sick_host(&demo);
         demo.move_etcd_leader_to(SICK);
-        let (holder, users) = (demo.holders(&HEALTHY, &vip), FileClients::start(&demo, code, &HEALTHY));
+        let (holder, clients) = (demo.holders(&HEALTHY, &vip), FileClients::start(&demo, code, &HEALTHY));
         let session = (!holder.is_empty()).then(|| use_one_connection(&vip));
         demo.lab.cut(Cut::Impaired { host: SICK.to_owned(), impairment }).unwrap();
         await_withdrawal(&demo, code);
@@ -63,32 +64,32 @@ fn an_impaired_host_is_reported_and_gives_up_its_roles() {
             session.join().unwrap();
             assert_eq!(demo.holders(&HOSTS, &vip), holder, "{code}");
         }
-        users.await_writes(&demo, SICK);
-        users.stop(&demo, SICK);
+        clients.await_writes(&demo, SICK);
+        clients.stop(&demo, SICK);
         demo.lab.heal().unwrap();
         demo.wait_for_recovery("the host returns by itself");
     }
-    leaves_its_roles_without_an_agent(&mut demo);
-    let users = FileClients::start(&demo, "stalling", &HEALTHY);
+    roles_move_from_an_impaired_host_without_an_agent(&mut demo);
+    let clients = FileClients::start(&demo, "stalling", &HEALTHY);
     demo.lab.stall(SICK, "quorate-brick.service", LIMIT).unwrap();
     eventually("the stalling brick is stopped", LIMIT, || {
         demo.status().stdout.contains("\"brick-withdrawn-stalling\"")
     });
-    users.await_writes(&demo, SICK);
-    users.stop(&demo, SICK);
+    clients.await_writes(&demo, SICK);
+    clients.stop(&demo, SICK);
 }
 
-fn leaves_its_roles_without_an_agent(demo: &mut Demo) {
+fn roles_move_from_an_impaired_host_without_an_agent(demo: &mut Demo) {
     move_singleton_to_sick_host(demo);
     demo.move_etcd_leader_to(SICK);
-    let users = FileClients::start(demo, "agentless", &HEALTHY);
+    let clients = FileClients::start(demo, "agentless", &HEALTHY);
     demo.sh(SICK, "systemctl stop quorate-agent");
     demo.lab.cut(Cut::Impaired { host: SICK.to_owned(), impairment: Impairment::Loss { percent: 30 } }).unwrap();
     eventually("the brick is stopped", LIMIT, || demo.try_sh(SICK, "systemctl is-active quorate-brick").0 != 0);
     eventually("a healthy host leads etcd", LIMIT, || HEALTHY.iter().any(|host| demo.leads_etcd(host)));
     eventually("a healthy host runs the singleton", LIMIT, || HEALTHY.iter().any(|host| runs_singleton(demo, host)));
-    users.await_writes(demo, SICK);
-    users.stop(demo, SICK);
+    clients.await_writes(demo, SICK);
+    clients.stop(demo, SICK);
     demo.lab.heal().unwrap();
     demo.sh(SICK, "systemctl start quorate-agent");
     demo.wait_for_recovery("the host returns by itself");
@@ -99,18 +100,18 @@ fn runs_singleton(demo: &Demo, host: &str) -> bool {
 }
 
 fn move_singleton_to_sick_host(demo: &Demo) {
-    let keepers = |verb: &str| HEALTHY.map(|host| demo.sh(host, &format!("systemctl {verb} quorate-keeper-job")));
-    keepers("stop");
+    let controllers = |verb: &str| HEALTHY.map(|host| demo.sh(host, &format!("systemctl {verb} quorate-keeper-job")));
+    controllers("stop");
     eventually("the singleton moves", LIMIT, || runs_singleton(demo, SICK));
-    keepers("start");
+    controllers("start");
     demo.wait_for_recovery("the standbys are back");
 }
 
 fn await_withdrawal(demo: &Demo, code: &str) {
-    let begun = Instant::now();
-    let step = |what: &str, holds: &dyn Fn() -> bool| {
-        eventually(what, LIMIT, holds);
-        println!("{code}: {what} after {:.1?}", begun.elapsed());
+    let started = Instant::now();
+    let step = |description: &str, condition: &dyn Fn() -> bool| {
+        eventually(description, LIMIT, condition);
+        println!("{code}: {description} after {:.1?}", started.elapsed());
     };
     let is_marked = |host: &str| {
         let metrics =
@@ -127,21 +128,21 @@ fn await_withdrawal(demo: &Demo, code: &str) {
     step("a healthy host runs the singleton", &|| HEALTHY.iter().any(|host| runs_singleton(demo, host)));
     step("status names the fault", &|| {
         let status = demo.status();
-        let has = |code: &&str| status.stdout.contains(&format!("\"{code}\""));
+        let has_code = |code: &&str| status.stdout.contains(&format!("\"{code}\""));
         status.code == 3
-            && ["network-impaired", code, "brick-withdrawn"].iter().all(has)
-            && !["reach-yields", "endpoint-missed"].iter().any(has)
+            && ["network-impaired", code, "brick-withdrawn"].iter().all(has_code)
+            && !["reach-yields", "endpoint-missed"].iter().any(has_code)
     });
     assert!(!HEALTHY.into_iter().any(is_marked), "{code}");
 }
 
-/// Panics if the connection breaks.
+/// Sends requests on one connection for `SESSION`. The thread panics if the connection breaks.
 fn use_one_connection(vip: &str) -> JoinHandle<()> {
-    let (stream, begun) = (TcpStream::connect((vip, 80)).unwrap(), Instant::now());
+    let (stream, started) = (TcpStream::connect((vip, 80)).unwrap(), Instant::now());
     stream.set_read_timeout(Some(SESSION)).unwrap();
     thread::spawn(move || {
         let mut lines = BufReader::new(&stream).lines();
-        while begun.elapsed() < SESSION {
+        while started.elapsed() < SESSION {
             (&stream).write_all(b"HEAD / HTTP/1.1\r\nHost: demo\r\n\r\n").unwrap();
             assert!(lines.any(|line| line.unwrap().is_empty()), "the connection was closed");
             thread::sleep(Duration::from_millis(50));

@@ -1,4 +1,4 @@
-//! Hosts with separate management, cluster and service networks, and which virtual IPs move when each link fails.
+//! Hosts with separate management, cluster and service networks. Tests which virtual IPs move when each link fails.
 
 mod emulated;
 mod impaired;
@@ -75,9 +75,9 @@ impl Demo {
     }
 
     fn await_health(&self) {
-        let begun = Instant::now();
+        let started = Instant::now();
         while let (Some(1..) | None, report) = self.reported() {
-            assert!(begun.elapsed() < LIMIT, "not healthy: {report}");
+            assert!(started.elapsed() < LIMIT, "not healthy: {report}");
         }
     }
 
@@ -85,7 +85,7 @@ impl Demo {
         ["100", "101", "105"].map(|number| self.vip_prefix() + number)
     }
 
-    /// The holders of the gateway's, the primary's and the service's address.
+    /// The holders of the virtual IPs of the gateway, the primary and the service.
     fn placement(&self) -> [Vec<&'static str>; 3] {
         let addresses = HOSTS.map(|host| (host, self.sh(host, "ip -4 -o address")));
         self.vips().map(|vip| {
@@ -95,7 +95,7 @@ impl Demo {
 
     /// Waits until other hosts hold all addresses and serve clients there.
     fn await_takeover(&self, lost: &str, writer: &Writer) -> [Vec<&'static str>; 3] {
-        let begun = Instant::now();
+        let started = Instant::now();
         let is_elsewhere = |holders: &Vec<&str>| holders.len() == 1 && holders[0] != lost;
         eventually("the virtual IPs leave the host", LIMIT, || self.placement().iter().all(is_elsewhere));
         let [gateway, _, service] = self.vips();
@@ -103,14 +103,14 @@ impl Demo {
             eventually(&format!("{address} answers"), LIMIT, || http_request(&address, "GET /", HOST).0 == 200);
         }
         writer.write(20, LIMIT);
-        println!("other hosts served {:?} after the link of {lost} was cut", begun.elapsed());
+        println!("other hosts served {:?} after the link of {lost} was cut", started.elapsed());
         self.placement()
     }
 
     #[track_caller]
     fn assert_stays(&self, placement: &[Vec<&str>; 3], why: &str) {
-        let begun = Instant::now();
-        while begun.elapsed() < OBSERVED {
+        let started = Instant::now();
+        while started.elapsed() < OBSERVED {
             assert_eq!(&self.placement(), placement, "{why}");
             std::thread::sleep(Duration::from_millis(200));
         }
@@ -130,9 +130,9 @@ fn each_network_link_fails_independently() {
     an_operator_needs_only_the_management_network(&mut demo);
     let writer = Writer::start(&demo);
     for (unplugged, code) in [(true, "link-no-carrier"), (false, "link-no-traffic")] {
-        a_lost_service_link_moves_every_address(&mut demo, &writer, unplugged, code);
+        a_lost_service_link_moves_every_vip(&mut demo, &writer, unplugged, code);
     }
-    a_lost_cluster_link_leaves_one_holder(&mut demo, &writer);
+    a_lost_cluster_link_leaves_one_holder_per_vip(&mut demo, &writer);
 
     let placement = demo.placement();
     HOSTS.iter().for_each(|host| demo.cut_link(host, "management", true));
@@ -169,7 +169,7 @@ fn an_operator_needs_only_the_management_network(demo: &mut Demo) {
     demo.lab.heal().unwrap();
 }
 
-fn a_lost_service_link_moves_every_address(demo: &mut Demo, writer: &Writer, unplugged: bool, code: &str) {
+fn a_lost_service_link_moves_every_vip(demo: &mut Demo, writer: &Writer, unplugged: bool, code: &str) {
     let mut has_moved = [false; 3];
     while let Some(next) = has_moved.iter().position(|moved| !moved) {
         let before = demo.placement();
@@ -188,12 +188,12 @@ fn a_lost_service_link_moves_every_address(demo: &mut Demo, writer: &Writer, unp
     }
 }
 
-fn a_lost_cluster_link_leaves_one_holder(demo: &mut Demo, writer: &Writer) {
+fn a_lost_cluster_link_leaves_one_holder_per_vip(demo: &mut Demo, writer: &Writer) {
     let lost = demo.placement()[0][0];
     demo.cut_link(lost, "cluster", false);
-    let (begun, mut was_doubled) = (Instant::now(), false);
-    while begun.elapsed() < OBSERVED * 2 {
-        // The hosts are asked one after another, so one sample may span a handover.
+    let (started, mut was_doubled) = (Instant::now(), false);
+    while started.elapsed() < OBSERVED * 2 {
+        // The hosts are queried one after another, so one sample may span a handover.
         let placement = demo.placement();
         let is_doubled = placement.iter().any(|holders| holders.len() > 1);
         assert!(!(was_doubled && is_doubled), "two holders: {placement:?}");

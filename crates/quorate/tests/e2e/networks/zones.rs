@@ -23,7 +23,7 @@ spec:
 ";
 
 #[test]
-fn the_service_zone_is_opened_and_follows_a_replaced_host() {
+fn the_firewalld_service_zone_is_opened_and_follows_a_replaced_host() {
     let options = Options { profile: Profile::Rocky, ..options("e2e-networks-zones", ALL.len()) };
     let mut demo = Demo::with_networks(FILE, ["service", "management"], options);
     let image = image().display().to_string();

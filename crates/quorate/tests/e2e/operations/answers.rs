@@ -1,5 +1,5 @@
-//! The answers that an operator needs during an incident: which Galera member to recover from, how far a member has
-//! caught up, and when a table was dropped.
+//! `db status` and `db search` during an incident: which Galera member to recover from, how far a member has caught up,
+//! and when a table was dropped.
 
 use std::time::Duration;
 
@@ -46,7 +46,7 @@ fn db_status_shows_a_catch_up_and_recommends_the_member_to_recover_from() {
     assert!(down["hosts"]["node1"]["state"] == "stopped" && down["hosts"]["node3"]["state"] == "unreachable", "{down}");
     assert!(seqno("node2") > seqno("node1") && down["recovery"]["recoverWith"] == "node2", "{down}");
 
-    // After a power cut, a member waits for its peers with its data open, and its position is known all the same.
+    // After a power failure, a member waits for its peers with its data files open, but its position is still reported.
     demo.sh("node2", "systemctl start --no-block mariadb");
     eventually("node2 waits for its peers", LIMIT, || demo.try_sh("node2", "ss -Hltn | grep -q ':4567 '").0 == 0);
     let waiting = demo.run(&["db", "status"]).expect(4).stdout;
@@ -64,7 +64,7 @@ fn db_status_shows_a_catch_up_and_recommends_the_member_to_recover_from() {
 }
 
 #[test]
-fn db_search_finds_the_restore_that_stops_just_before_a_drop() {
+fn db_search_finds_the_restore_point_just_before_a_drop() {
     let demo = Demo::of("e2e-db-search", model::Preset::Single, 1);
     demo.add_backups("single: {}", "single: {}\n    backup: { to: { directory: { path: /mnt/backup } } }\n#");
     demo.sh("node1", "mkdir /mnt/backup");
@@ -84,7 +84,7 @@ fn db_search_finds_the_restore_that_stops_just_before_a_drop() {
          ALTER TABLE carts ADD a INT COMMENT 'planted', DROP id");
 
     let search =
-        |words: &[&str], code| demo.run(&[&["db", "search", "--schema", "platform"], words].concat()).expect(code);
+        |args: &[&str], code| demo.run(&[&["db", "search", "--schema", "platform"], args].concat()).expect(code);
     let all = search(&["--json"], 0).json();
     let statements: Vec<_> = all["statements"].as_array().unwrap().iter().map(|it| &it["statement"]).collect();
     let expected = [
@@ -94,9 +94,9 @@ fn db_search_finds_the_restore_that_stops_just_before_a_drop() {
     ];
     assert_eq!(statements, expected, "{all}");
     let [backup, until] = ["backup", "until"].map(|field| all["statements"][0][field].as_str().unwrap());
-    let shown = search(&["--table", "orders", "--since", "1h"], 0).stdout;
-    assert!(shown.contains(&format!("quorate db restore {backup} --until {until}")), "{shown}");
-    assert!(!shown.contains("carts") && !format!("{all}{shown}").contains("planted"), "{shown}");
+    let output = search(&["--table", "orders", "--since", "1h"], 0).stdout;
+    assert!(output.contains(&format!("quorate db restore {backup} --until {until}")), "{output}");
+    assert!(!output.contains("carts") && !format!("{all}{output}").contains("planted"), "{output}");
     assert!(search(&["--until", "1h"], 0).stdout.says(msg!("search-none")));
 
     // `latest` skips the backup from after the DROP.
@@ -104,7 +104,7 @@ fn db_search_finds_the_restore_that_stops_just_before_a_drop() {
     assert_eq!(demo.run(&restore).expect(0).json()["backup"], backup);
     assert_eq!(sql("SELECT note FROM orders_restored"), "DROP TABLE decoy\nlast\n");
 
-    // The archive is searched without the server, and the result says what is missing.
+    // The archive is searched without the server, and the result warns about logs that were not archived.
     demo.sh("node1", "systemctl stop mariadb");
     let offline = search(&["--table", "orders"], 1);
     assert!(offline.stdout.contains(until) && offline.stderr.says(msg!("note-search-not-archived")), "{offline:?}");

@@ -19,7 +19,7 @@ use crate::support::{Demo, Ended, HOSTS, eventually};
 const LIMIT: Duration = Duration::from_secs(90);
 const STOP_ENGINES: &str = "systemctl stop --no-block quorate-galera-recover quorate-agent etcd mariadb";
 
-/// Numbers its lines from 1 after each start, first more than a page of them at once.
+/// A service that numbers its log lines from 1 after each start, and begins with a burst of more than one page.
 const TICKER: &str = r#"  services:
     - name: ticker
       role: control
@@ -129,10 +129,10 @@ fn logs_are_merged_and_followed_while_hosts_fail() {
     assert_eq!(runs(), [1, 2, 1]);
 }
 
-/// Runs the program as an operator whose working directory and state directory are `home`.
-fn elsewhere(demo: &Demo, home: &Path, words: &[&str]) -> Ended {
+/// Runs the CLI as an operator whose working directory and state directory are `home`.
+fn elsewhere(demo: &Demo, home: &Path, args: &[&str]) -> Ended {
     let mut command = Command::new(&demo.program);
-    command.args(words).current_dir(home).env("XDG_STATE_HOME", home).env("LANG", "C").stdin(Stdio::null());
+    command.args(args).current_dir(home).env("XDG_STATE_HOME", home).env("LANG", "C").stdin(Stdio::null());
     command.output().unwrap().into()
 }
 
@@ -158,9 +158,9 @@ fn the_cluster_file_is_recovered_through_any_host() {
     assert!(listed[1]["author"]["atMs"].as_i64().unwrap() < listed[0]["author"]["atMs"].as_i64().unwrap());
 
     let (home, key) = (tempfile::tempdir().unwrap(), demo.lab.key_file());
-    let show = |home: &Path, host: &str, more: &[&str]| {
+    let show = |home: &Path, host: &str, options: &[&str]| {
         let address = demo.lab.host(host).unwrap().address.to_string();
-        elsewhere(&demo, home, &[&["config", "show", "--ssh", &address, "-i", key.to_str().unwrap()], more].concat())
+        elsewhere(&demo, home, &[&["config", "show", "--ssh", &address, "-i", key.to_str().unwrap()], options].concat())
     };
     assert!(show(home.path(), "node4", &[]).expect(2).stderr.says(msg!("note-host-keys-unknown")));
     let recovered = show(home.path(), "node4", &["--accept-new-host-keys"]).expect(0).stdout;
@@ -174,18 +174,18 @@ fn the_cluster_file_is_recovered_through_any_host() {
     demo.sh("node1", "cp -p /root/first.json /var/lib/quorate/state.json");
     assert_eq!(show(home.path(), "node1", &[]).expect(0).stdout, second);
 
-    // node1 presents another key than the pinned one.
+    // node1 presents a host key that differs from the pinned one.
     let known_hosts = home.path().join("quorate/demo/known_hosts");
     let pinned = fs::read_to_string(&known_hosts).unwrap();
-    let of_node2 = pinned.lines().find(|line| line.ends_with(" node2")).unwrap();
+    let node2_entry = pinned.lines().find(|line| line.ends_with(" node2")).unwrap();
     let [one, two] = [11, 12].map(|number| format!("{}{number} ", demo.prefix()));
-    fs::write(&known_hosts, of_node2.replace(&two, &one)).unwrap();
+    fs::write(&known_hosts, node2_entry.replace(&two, &one)).unwrap();
     let refused = show(home.path(), "node1", &["--accept-new-host-keys"]);
     assert!(refused.code != 0 && refused.stdout.is_empty() && refused.stderr.contains("known_hosts"), "{refused:?}");
 }
 
 const SUPPLIED: &str = "planted/supplied \"one\"+&";
-/// Prints each of its secrets without a keyword that marks it as one.
+/// A service that prints its secrets without a keyword that marks them as secrets.
 const LEAKER: &str = r#"  services:
     # planted-comment
     - name: leaker
@@ -207,7 +207,7 @@ const LEAKER: &str = r#"  services:
 "#;
 
 #[test]
-fn a_support_bundle_of_a_broken_cluster_has_no_secret() {
+fn a_support_bundle_of_a_broken_cluster_has_all_secrets_redacted() {
     let mut demo = Demo::deployed("e2e-support");
     for host in HOSTS {
         demo.sh(host, "install -m 644 /etc/quorate/pki/host.key /etc/leaked.key");
@@ -229,14 +229,14 @@ fn a_support_bundle_of_a_broken_cluster_has_no_secret() {
         demo.sh(host, STOP_ENGINES);
     }
     eventually("the cluster is down", LIMIT, || demo.status().code == 4);
-    // This operator lacks the variable.
+    // This run lacks the environment variable with the supplied secret.
     let path = demo.directory().join("bundle.tar.gz");
-    let words = ["support-bundle", "--json", "--output", path.to_str().unwrap()];
-    let result = demo.run(&words).expect(3).json();
+    let args = ["support-bundle", "--json", "--output", path.to_str().unwrap()];
+    let result = demo.run(&args).expect(3).json();
     assert!(result["missing"].as_array().unwrap().iter().any(|it| it["item"] == "hosts/node3"), "{result:#}");
     assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, 0o600);
     let written = fs::read(&path).unwrap();
-    assert!(demo.run(&words).expect(2).stderr.says(msg!("note-support-exists")));
+    assert!(demo.run(&args).expect(2).stderr.says(msg!("note-support-exists")));
     assert_eq!(fs::read(&path).unwrap(), written);
 
     let extract = |pattern: &str| {

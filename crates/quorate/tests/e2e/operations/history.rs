@@ -1,4 +1,4 @@
-//! `quorate history` against what was done to the cluster and what a client measured.
+//! Compares `quorate history` with the injected faults and with a client's measurements.
 
 use std::io::{BufRead, BufReader};
 use std::sync::mpsc;
@@ -29,7 +29,7 @@ fn events(demo: &Demo, from_ms: i64) -> Vec<Value> {
     demo.run(&["history", "--json", &since(from_ms)]).expect(0).json()["events"].as_array().unwrap().clone()
 }
 
-/// Such as `outageEnded database` or `hostUnreachable node1`.
+/// An event's kind and subject, such as `outageEnded database` or `hostUnreachable node1`.
 fn label(event: &Value) -> String {
     let subject = event["host"].as_str().or(event["component"].as_str()).unwrap_or_default();
     format!("{} {subject}", event["kind"].as_str().unwrap()).trim_end().to_owned()
@@ -57,7 +57,7 @@ fn settled(demo: &Demo) -> (i64, &'static str) {
     (now_ms(), HOSTS.into_iter().find(is_primary).unwrap())
 }
 
-/// The gap is the only evidence of what a client experienced.
+/// Asserts that the recorded outage matches the writer's longest gap.
 #[track_caller]
 fn assert_measured(outage: &Value, writer: Writer) {
     let (recorded_ms, measured) = (outage["durationMs"].as_u64().unwrap(), writer.stop().longest_gap);
@@ -69,13 +69,13 @@ fn assert_measured(outage: &Value, writer: Writer) {
 fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
     for example in cases([REPLICATION, GALERA], 1) {
         let mut demo = Demo::deployed_as("e2e-history", example, 4);
-        let (begun_ms, primary) = settled(&demo);
+        let (started_ms, primary) = settled(&demo);
         let rest: Vec<_> = HOSTS.into_iter().filter(|host| *host != primary).collect();
 
         let writer = Writer::start(&demo);
         writer.write(20, LIMIT);
         demo.lab.kill(primary).unwrap();
-        let first = await_event(&demo, begun_ms, "outageEnded database");
+        let first = await_event(&demo, started_ms, "outageEnded database");
         writer.write(20, LIMIT);
         assert_measured(&first, writer);
 
@@ -83,7 +83,8 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
         writer.write(20, LIMIT);
         let cut_ms = now_ms();
         demo.lab.cut(Cut::Between(vec![rest[0].to_owned()], vec![rest[1].to_owned()])).unwrap();
-        // Written and read while etcd and the database are down. The outage starts at the last heartbeat, before the cut.
+        // The history is written and read while etcd and the database are down. The outage starts at the last
+        // heartbeat, before the cut.
         await_event(&demo, first["atMs"].as_i64().unwrap() + 1, "outageStarted database");
         eventually("the cluster is down", LIMIT, || demo.status().code == 4);
         await_event(&demo, cut_ms, "outageStarted coordination");
@@ -98,9 +99,9 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
 
         std::fs::remove_dir_all(demo.state()).unwrap();
         await_event(&demo, cut_ms, &format!("hostRemoved {primary}"));
-        let text = demo.run(&["history", &since(begun_ms)]).expect(0).stdout;
+        let text = demo.run(&["history", &since(started_ms)]).expect(0).stdout;
         println!("{text}");
-        let all = events(&demo, begun_ms);
+        let all = events(&demo, started_ms);
         let is_relevant = |event: &&Value| match event["kind"].as_str().unwrap() {
             "outageStarted" | "outageEnded" => event["component"] == "database",
             "failover" => event["atMs"].as_i64() < Some(cut_ms),
@@ -120,8 +121,8 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
         ];
         assert_eq!(all.iter().filter(is_relevant).map(label).collect::<Vec<_>>(), expected);
         for host in &rest {
-            let of_host = all.iter().filter(|event| event["host"] == *host && label(event).starts_with("host"));
-            let codes: Vec<_> = of_host.map(|event| event["code"].as_str().unwrap()).collect();
+            let host_events = all.iter().filter(|event| event["host"] == *host && label(event).starts_with("host"));
+            let codes: Vec<_> = host_events.map(|event| event["code"].as_str().unwrap()).collect();
             assert_eq!(codes, ["history-host-partitioned", "history-host-reachable"], "{host}");
         }
         assert_eq!((&failover["args"]["cause.host"], &failover["durationMs"]), (&primary.into(), &first["durationMs"]));
@@ -142,7 +143,7 @@ fn a_lost_primary_a_partition_and_a_replacement_appear_once_and_in_order() {
         let predicted = survey["capabilities"].as_array().unwrap().iter().find(|row| row["capability"] == "database");
         assert_eq!(database["predicted"], predicted.unwrap()["availability"]["availability"]);
 
-        // The new host has a copy of what happened before it joined.
+        // The new host has a copy of the history from before it joined.
         demo.lab.kill_all(&rest).unwrap();
         let alone = demo.run(&["history", "--component", "database"]).expect(0);
         assert!(alone.stderr.says(msg!("note-history-host-not-read", host = rest[0])));
@@ -171,12 +172,12 @@ fn failover_and_recording_survive_a_full_disk_and_damaged_files() {
     eventually("the damaged copy is repaired", LIMIT, || {
         demo.try_sh(rest[0], &format!("grep -q '\"exec\"' {DIRECTORY}/*.jsonl")).0 == 0
     });
-    let (begun_ms, primary_now) = settled(&demo);
+    let (started_ms, primary_now) = settled(&demo);
     assert_eq!(primary_now, primary);
     demo.apply().expect(0);
-    assert!(events(&demo, begun_ms).iter().all(|event| event["kind"] != "actionStarted"), "nothing was changed");
+    assert!(events(&demo, started_ms).iter().all(|event| event["kind"] != "actionStarted"), "nothing was changed");
 
-    let mut follower = demo.spawn(&["history", "--follow", "--json", &since(begun_ms)]);
+    let mut follower = demo.spawn(&["history", "--follow", "--json", &since(started_ms)]);
     let (sender, followed) = mpsc::channel();
     let lines = BufReader::new(follower.stdout.take().unwrap()).lines().map_while(Result::ok);
     std::thread::spawn(move || {
@@ -185,20 +186,21 @@ fn failover_and_recording_survive_a_full_disk_and_damaged_files() {
     let writer = Writer::start(&demo);
     writer.write(20, LIMIT);
     demo.lab.kill(primary).unwrap();
-    let outage = await_event(&demo, begun_ms, "outageEnded database");
+    let outage = await_event(&demo, started_ms, "outageEnded database");
     writer.write(20, LIMIT);
     assert_measured(&outage, writer);
     demo.lab.start(primary).unwrap();
-    let back = format!("hostReachable {primary}");
-    let seen: Vec<_> =
-        std::iter::repeat_with(|| followed.recv_timeout(LIMIT).unwrap()).take_while(|it| *it != back).collect();
+    let reachable_label = format!("hostReachable {primary}");
+    let seen: Vec<_> = std::iter::repeat_with(|| followed.recv_timeout(LIMIT).unwrap())
+        .take_while(|it| *it != reachable_label)
+        .collect();
     follower.kill().unwrap();
     follower.wait().unwrap();
     for once in [&format!("hostUnreachable {primary}"), "outageStarted database", "outageEnded database"] {
         assert_eq!(seen.iter().filter(|label| *label == once).count(), 1, "{once}: {seen:?}");
     }
     assert_eq!(seen.iter().filter(|label| label.starts_with("failover")).count(), 1, "{seen:?}");
-    await_event(&demo, begun_ms, &format!("hostBooted {primary}"));
+    await_event(&demo, started_ms, &format!("hostBooted {primary}"));
 
     let text = demo.run(&["history"]).expect(0).stdout;
     println!("{text}");
@@ -206,7 +208,7 @@ fn failover_and_recording_survive_a_full_disk_and_damaged_files() {
     assert!(demo.run(&["history", "--host", "node9"]).expect(2).stderr.says(msg!("note-history-unknown-host")));
 }
 
-/// Containers share one clock.
+/// Needs an emulated host, because containers share one clock.
 mod emulated {
     use super::*;
 
@@ -220,20 +222,20 @@ mod emulated {
         eventually("it records", LIMIT, || {
             demo.try_sh("node4", &format!("grep -q Ms {DIRECTORY}/position.json")).0 == 0
         });
-        // Before its certificates are valid.
+        // Sets the clock to a time before the host's certificates are valid.
         demo.sh("node4", "date -s '1 year ago' && systemctl restart quorate-agent");
         eventually("it has the cluster's time", LIMIT, || {
             let position: Value =
                 serde_json::from_str(&demo.sh("node4", &format!("cat {DIRECTORY}/position.json"))).unwrap();
             position["correctionMs"].as_i64() > Some(300 * wire::history::DAY_MS)
         });
-        let (begun_ms, primary) = settled(&demo);
+        let (started_ms, primary) = settled(&demo);
         let mark = |demo: &Demo| demo.sh("node4", &format!("{} record-exec ann true", wire::PROGRAM));
         mark(&demo);
         demo.lab.kill(primary).unwrap();
-        await_event(&demo, begun_ms, "outageEnded database");
+        await_event(&demo, started_ms, "outageEnded database");
         mark(&demo);
-        let all = events(&demo, begun_ms);
+        let all = events(&demo, started_ms);
         assert!(all.iter().all(|event| event["atMs"].as_i64() <= Some(now_ms())), "{all:?}");
         let expected = ["exec node4", "outageStarted database", "outageEnded database", "exec node4"];
         assert_eq!(

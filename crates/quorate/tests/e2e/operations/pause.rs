@@ -30,7 +30,7 @@ fn server_at(address: &str, password: &str) -> Option<String> {
     connect(address, password).ok()?.query_first("SELECT @@hostname").ok()?
 }
 
-/// `while_stopped` runs while no agent does.
+/// `while_stopped` runs while all agents are stopped.
 fn sessions_outlast_the_agents(demo: &Demo, while_stopped: impl Fn(&str)) {
     let (host, writer) = (demo.database_writer(), Writer::start(demo));
     for _ in 0..2 {
@@ -42,10 +42,10 @@ fn sessions_outlast_the_agents(demo: &Demo, while_stopped: impl Fn(&str)) {
     while_stopped(host);
     let status = demo.run(&["db", "status", "--json"]).expect(3).json();
     assert!(status["margin"] == 0 && status["notes"][0]["code"] == "failover-paused", "{status:#}");
-    for words in
+    for args in
         [&["apply", "--yes"][..], &["drill", "--yes"], &["maintenance", "enter", host], &["node", "drain", host]]
     {
-        assert!(demo.run(words).expect(1).stderr.says(msg!("note-pause-refuses")), "{words:?}");
+        assert!(demo.run(args).expect(1).stderr.says(msg!("note-pause-refuses")), "{args:?}");
     }
     assert!(demo.run(&["db", "resume"]).expect(1).stderr.says(msg!("note-resume-needs-agents")));
 
@@ -67,22 +67,22 @@ fn sessions_outlast_the_agents(demo: &Demo, while_stopped: impl Fn(&str)) {
     eventually("the history has the pause", LIMIT, || demo.run(&["history"]).stdout.contains("quorate db pause"));
 }
 
-/// `ends` is the command that ends the pause without the writer, with its exit code.
-fn a_lost_writer_waits_for_the_operator(demo: &mut Demo, ends: (&[&str], i32)) {
+/// `end_pause` is the command that ends the pause without the writer, with its exit code.
+fn a_lost_writer_is_not_replaced_until_the_pause_ends(demo: &mut Demo, end_pause: (&[&str], i32)) {
     let (host, address, password) = (demo.database_writer(), demo.database_vip(), demo.password("platform"));
     demo.run(&["db", "pause"]).expect(0);
     demo.lab.kill(host).unwrap();
     sleep(FAILOVER);
     assert_eq!(server_at(&address, &password), None);
     demo.run(&["db", "status"]).expect(4);
-    demo.run(ends.0).expect(ends.1);
+    demo.run(end_pause.0).expect(end_pause.1);
     eventually("another host takes over", LIMIT, || server_at(&address, &password).is_some());
     demo.lab.start(host).unwrap();
     demo.wait_for_recovery("the former writer has learnt that the pause is over");
 }
 
 #[test]
-fn with_galera() {
+fn pause_keeps_sessions_and_blocks_failover_with_galera() {
     let mut demo = Demo::deployed("e2e-pause-galera");
     sessions_outlast_the_agents(&demo, |_| {});
 
@@ -93,11 +93,11 @@ fn with_galera() {
     sleep(Duration::from_secs(3));
     eventually("the pin is restored", LIMIT, || server_at(&address, &password).as_deref() == Some(host));
     on_all(&demo, "systemctl start quorate-agent");
-    a_lost_writer_waits_for_the_operator(&mut demo, (&["db", "resume"], 3));
+    a_lost_writer_is_not_replaced_until_the_pause_ends(&mut demo, (&["db", "resume"], 3));
 }
 
 #[test]
-fn with_replication() {
+fn pause_keeps_sessions_and_blocks_failover_with_replication() {
     let mut demo = Demo::deployed_as("e2e-pause-replicas", include_str!("../../../../../examples/replication.yaml"), 3);
     sessions_outlast_the_agents(&demo, |_| {
         assert!(demo.run(&["db", "switchover"]).expect(1).stderr.says(msg!("note-pause-refuses")));
@@ -107,7 +107,7 @@ fn with_replication() {
     assert!(demo.run(&force).expect(1).stderr.says(msg!("note-db-force-primary-alive")));
     demo.sh(primary, "systemctl start ssh");
 
-    // The advice for a primary that fails during a pause.
+    // Checks the advice for a primary that fails during a pause.
     demo.run(&["db", "pause"]).expect(0);
     let status = demo.run(&["db", "status", "--json"]).json();
     assert!(HOSTS.iter().all(|host| status["hosts"][host]["status"]["why"].is_null()), "{status:#}");
@@ -123,11 +123,11 @@ fn with_replication() {
     let resumed = demo.run(&["db", "resume"]).expect(0);
     assert!(format!("{}{}", resumed.stdout, resumed.stderr).says(msg!("note-resume-waiting")), "{resumed:?}");
     demo.wait_for_recovery("the server has started");
-    a_lost_writer_waits_for_the_operator(&mut demo, (&force, 0));
+    a_lost_writer_is_not_replaced_until_the_pause_ends(&mut demo, (&force, 0));
 }
 
 #[test]
-fn behind_haproxy_the_primary_also_serves_reads() {
+fn during_a_pause_the_primary_also_serves_reads_behind_haproxy() {
     let demo = Demo::with("e2e-pause-balanced", include_str!("../../../../../examples/replication-balanced.yaml"), 5);
     demo.apply().expect(0);
     let (reads, password) = (demo.database_vip().replace(".101", ".102"), demo.password("platform"));

@@ -33,11 +33,11 @@ fn instance(demo: &Demo, service: &str, host: &str) -> Value {
     instances.find(|it| it["service"] == service && it["host"] == host).unwrap().clone()
 }
 
-/// Which of the hosts have started `web` again during `action`.
+/// Whether each host has restarted `web` during `action`.
 fn restarted_by(demo: &Demo, action: impl FnOnce()) -> [bool; 3] {
     let before = HOSTS.map(|host| demo.invocation(host, WEB));
     action();
-    [0, 1, 2].map(|at| demo.invocation(HOSTS[at], WEB) != before[at])
+    [0, 1, 2].map(|index| demo.invocation(HOSTS[index], WEB) != before[index])
 }
 
 #[test]
@@ -67,8 +67,8 @@ fn a_service_restarts_without_a_failed_request_and_stops_at_the_first_failure() 
     demo.edit("VERSION: one", "VERSION: broken");
     let load = Load::start(&format!("{}:80", demo.platform_vip()), "POST");
     let rolling = || {
-        let done = demo.run(&restart).expect(0);
-        assert!(done.stdout.says(msg!("restart-done", hosts = "node3, node1, node2")), "{done:?}");
+        let result = demo.run(&restart).expect(0);
+        assert!(result.stdout.says(msg!("restart-done", hosts = "node3, node1, node2")), "{result:?}");
     };
     assert_eq!(restarted_by(&demo, rolling), [true; 3]);
     demo.edit("VERSION: broken", "VERSION: one");
@@ -76,9 +76,9 @@ fn a_service_restarts_without_a_failed_request_and_stops_at_the_first_failure() 
     // The server cannot start with this file.
     demo.sh("node2", "mkdir -p /etc/web && echo nonsense > /etc/web/client.cnf");
     let failing = || {
-        let said = demo.run(&restart).expect(1).stderr;
-        assert!(said.says(msg!("note-restart-unhealthy")), "{said}");
-        assert!(said.says(msg!("note-restart-incomplete", host = "node2", hosts = "node2,node3")), "{said}");
+        let output = demo.run(&restart).expect(1).stderr;
+        assert!(output.says(msg!("note-restart-unhealthy")), "{output}");
+        assert!(output.says(msg!("note-restart-incomplete", host = "node2", hosts = "node2,node3")), "{output}");
     };
     assert_eq!(restarted_by(&demo, failing), [true, true, false]);
     demo.sh("node2", "rm /etc/web/client.cnf");
@@ -93,10 +93,10 @@ fn a_service_restarts_without_a_failed_request_and_stops_at_the_first_failure() 
     demo.run(&["service", "restart", "solo", "--yes"]).expect(0);
     assert_ne!(demo.invocation("node3", SOLO), before);
 
-    forced_maintenance(&mut demo);
+    maintenance_with_an_outage_needs_force(&mut demo);
 }
 
-fn forced_maintenance(demo: &mut Demo) {
+fn maintenance_with_an_outage_needs_force(demo: &mut Demo) {
     assert!(demo.run(&["maintenance", "enter", "node3"]).expect(1).stderr.says(msg!("note-maintenance-needs-force")));
     let declined = demo.run(&["maintenance", "enter", "node3", "--force"]).expect(2);
     assert!(declined.stdout.says(msg!("note-maintenance-outage", capabilities = "*solo")), "{declined:?}");
@@ -133,8 +133,8 @@ fn a_singleton_restarts_on_its_active_host() {
     let starts =
         || (demo.invocation(active, "quorate-service-store"), demo.invocation(standby, "quorate-keeper-store"));
     let before = starts();
-    let done = demo.run(&["service", "restart", "store", "--yes"]).expect(0);
-    assert!(done.stdout.says(msg!("note-restart-outage-singleton", host = active)), "{done:?}");
+    let result = demo.run(&["service", "restart", "store", "--yes"]).expect(0);
+    assert!(result.stdout.says(msg!("note-restart-outage-singleton", host = active)), "{result:?}");
     let after = starts();
     assert!(after.0 != before.0 && after.1 == before.1, "{before:?} {after:?}");
     assert_eq!(roles(), ["active", "standby"]);

@@ -32,7 +32,7 @@ fn ingress(status: &Ended) -> String {
 }
 
 #[test]
-fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
+fn cloudpods_handover_provides_free_ports_a_vip_and_a_database() {
     let demo = Demo::with("e2e-cloudpods", CLOUDPODS, HOSTS.len());
     let (output, hub) = (demo.directory().join("handover"), demo.directory().join("hub"));
     std::fs::write(&hub, "the-first-one").unwrap();
@@ -58,13 +58,13 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     }
 
     demo.wait_for_recovery("all is healthy");
-    let said = handover().expect(0).stdout;
+    let printed = handover().expect(0).stdout;
     let (file, password) = (output.join("config.yml"), demo.password("quorate-installer"));
-    assert!(said.contains("./ocboot.sh install config.yml") && !said.contains(&password), "{said}");
-    let logins: Vec<_> = said.lines().filter(|line| line.trim().starts_with("quorate exec")).collect();
+    assert!(printed.contains("./ocboot.sh install config.yml") && !printed.contains(&password), "{printed}");
+    let logins: Vec<_> = printed.lines().filter(|line| line.trim().starts_with("quorate exec")).collect();
     let script = format!("quorate() {{ {} \"$@\"; }}\n{}", env!("CARGO_BIN_EXE_quorate"), logins.join("\n"));
-    let typed = Command::new("sh").args(["-ec", &script]).env("XDG_STATE_HOME", demo.state()).output().unwrap();
-    Ended::from(typed).expect(0);
+    let login_run = Command::new("sh").args(["-ec", &script]).env("XDG_STATE_HOME", demo.state()).output().unwrap();
+    Ended::from(login_run).expect(0);
     demo.sh("node1", &format!("ssh -o BatchMode=yes {} true", demo.address("node3")));
     assert!(!handover().expect(0).stdout.contains("quorate exec"));
     assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
@@ -77,16 +77,18 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     assert!(handover().expect(2).stderr.says(msg!("note-handover-file-differs")));
 
     // The installer's account can do what the platform's operator does for each service, but cannot write to a replica.
-    let at = |address: String| mysql::OptsBuilder::new().ip_or_hostname(Some(address)).prefer_socket(false);
+    let options_for = |address: String| mysql::OptsBuilder::new().ip_or_hostname(Some(address)).prefer_socket(false);
     let mut installer =
-        mysql::Conn::new(at(demo.database_vip()).user(Some("quorate-installer")).pass(Some(&password))).unwrap();
-    let makes = "CREATE DATABASE keystone; GRANT ALL ON keystone.* TO keystone@'%' IDENTIFIED BY 'theirs'; FLUSH PRIVILEGES; \
+        mysql::Conn::new(options_for(demo.database_vip()).user(Some("quorate-installer")).pass(Some(&password)))
+            .unwrap();
+    let operator_sql = "CREATE DATABASE keystone; GRANT ALL ON keystone.* TO keystone@'%' IDENTIFIED BY 'theirs'; FLUSH PRIVILEGES; \
                  SELECT User FROM mysql.user";
-    makes.split("; ").for_each(|statement| installer.query_drop(statement).unwrap());
+    operator_sql.split("; ").for_each(|statement| installer.query_drop(statement).unwrap());
     assert!(installer.query_first::<String, _>("SHOW GRANTS").unwrap().unwrap().ends_with("WITH GRANT OPTION"));
     assert!(installer.query_drop("GRANT READ_ONLY ADMIN ON *.* TO keystone@'%'").is_err());
     assert!(installer.query_drop("SET GLOBAL read_only = 0").is_err());
-    let mut service = mysql::Conn::new(at(demo.database_vip()).user(Some("keystone")).pass(Some("theirs"))).unwrap();
+    let mut service =
+        mysql::Conn::new(options_for(demo.database_vip()).user(Some("keystone")).pass(Some("theirs"))).unwrap();
     service.query_drop("CREATE TABLE keystone.t (id INT PRIMARY KEY)").unwrap();
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
 
@@ -118,7 +120,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
 
 /// A running cluster hands its gateway's ports over to the platform, and keeps its etcd ports.
 #[test]
-fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
+fn the_vip_moves_to_a_host_where_rainbonds_gateway_listens() {
     const PORTS: [u16; 5] = [80, 443, 6060, 7070, 8443];
     let demo = Demo::with("e2e-rainbond", &RAINBOND.replace(" portsBy: platform,", ""), HOSTS.len());
     demo.apply().expect(0);
@@ -206,21 +208,21 @@ fn the_dce_standby_takes_over_the_bootstrap_endpoint() {
     demo.assert_installer_requirements("kubespray", &HOSTS);
     demo.wait_for_recovery("all is healthy");
     let output = demo.directory().join("handover");
-    let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
+    let printed = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
     assert!(
-        said.says(msg!("note-handover-logins", host = "node4")) && said.contains("clusterConfig-standby.yaml -m"),
-        "{said}"
+        printed.says(msg!("note-handover-logins", host = "node4")) && printed.contains("clusterConfig-standby.yaml -m"),
+        "{printed}"
     );
     assert!(output.join("clusterConfig.yaml").exists() && checks(&demo).is_empty());
-    for (kind, is_named) in [("ed25519", false), ("rsa", true)] {
+    for (kind, is_installer_key) in [("ed25519", false), ("rsa", true)] {
         let public =
             demo.sh("node4", &format!("cd /root/.ssh; ssh-keygen -qN '' -t {kind} -f id_{kind}; cat id_{kind}.pub"));
         demo.sh("node2", &format!("echo '\n{public}' >> /root/.ssh/authorized_keys"));
-        let there = format!("root@{}12", demo.prefix());
-        demo.sh("node4", &format!("ssh -n -o StrictHostKeyChecking=accept-new {there} true"));
+        let destination = format!("root@{}12", demo.prefix());
+        demo.sh("node4", &format!("ssh -n -o StrictHostKeyChecking=accept-new {destination} true"));
         eventually("only the key counts that the installer is given", LIMIT, || {
-            let said = demo.run(&["handover", "--output", output.to_str().unwrap()]);
-            said.code == 0 && said.stdout.contains("node2 -- runuser") != is_named
+            let printed = demo.run(&["handover", "--output", output.to_str().unwrap()]);
+            printed.code == 0 && printed.stdout.contains("node2 -- runuser") != is_installer_key
         });
     }
 
@@ -271,11 +273,11 @@ fn single_host_addresses_in_rainbond_are_reported_and_its_region_is_repaired() {
     eventually("the platform is seen", LIMIT, || {
         checks(&demo) == ["api 0/0", "pages 2/2", "addresses 0/1", "regions 1/2"]
     });
-    let said = demo.run(&["status"]).expect(3).stdout;
+    let output = demo.run(&["status"]).expect(3).stdout;
     assert!(
-        said.says(msg!("note-platform-kubelet-tied", to = "node1").on("node3"))
-            && said.contains("WHERE region_name = 'it''s' AND"),
-        "{said}"
+        output.says(msg!("note-platform-kubelet-tied", to = "node1").on("node3"))
+            && output.contains("WHERE region_name = 'it''s' AND"),
+        "{output}"
     );
 
     let before = sql("SELECT * FROM region_info");

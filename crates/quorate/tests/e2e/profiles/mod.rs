@@ -16,7 +16,7 @@ const THREE_NODE: &str = include_str!("../../../../../examples/three-node.yaml")
 const NAME: &str = "bootstrap.example.com";
 const LIMIT: Duration = Duration::from_secs(120);
 
-/// Preflight names the firewall. The cluster file then lets Quorate manage it.
+/// Asserts that preflight reports the firewall, then lets Quorate manage it.
 fn manage_firewall(demo: &Demo, firewall: &str, options: &[&str]) {
     let check = [&["check", "--hosts"], options].concat();
     assert_output(demo.run(&check), 1, msg!("note-preflight-firewall", by = firewall));
@@ -41,7 +41,7 @@ fn three_rocky_like_hosts_pass_a_drill() {
     demo.wait_for_recovery("the new cluster is healthy");
     demo.assert_both_vips_answer();
 
-    // The managed firewall does not open etcd to this machine, so a drill omits that client and says so.
+    // The managed firewall does not open etcd to this machine, so a drill omits that client and reports it.
     let omits_etcd = |report: &serde_json::Value| {
         report["notTested"].as_array().unwrap().iter().any(|it| it["what"] == "coordination")
     };
@@ -49,7 +49,7 @@ fn three_rocky_like_hosts_pass_a_drill() {
     assert_eq!(report["trials"][0]["outcome"], "passed", "{report:#}");
     assert!(omits_etcd(&report), "{:#}", report["notTested"]);
 
-    // The documented rule includes it.
+    // With the documented firewall rule, the drill tests etcd too.
     let rule = format!("rule family=ipv4 source address={} port port=2379 protocol=tcp accept", demo.lab.operator());
     for host in HOSTS {
         demo.sh(

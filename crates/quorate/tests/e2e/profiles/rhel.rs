@@ -1,4 +1,4 @@
-//! What is particular to the RHEL family: firewalld, its nftables and chrony services, and its MariaDB option files.
+//! Specifics of the RHEL family: firewalld, the nftables and chrony services, and the MariaDB option files.
 
 mod emulated;
 
@@ -25,7 +25,7 @@ const SSH_ONLY: &str = "table inet filter {
 ";
 
 #[test]
-fn a_cluster_fits_into_rocky_like_hosts_and_leaves_them_as_they_were() {
+fn a_cluster_deploys_on_rocky_like_hosts_and_destroy_restores_them() {
     let image = image().display().to_string();
     let mut demo = Demo::with_profile(Profile::Rocky, "e2e-rhel", EXAMPLE, HOSTS.len());
     demo.edit("  networks:\n", "  time: {}\n  networks:\n");
@@ -63,9 +63,9 @@ fn follow_firewall_advice(demo: &Demo) {
     let advice = || {
         let report = demo.run(&["check", "--hosts", "--json"]).json();
         let findings = report.as_array().unwrap().iter();
-        let of_firewall = findings.filter(|finding| finding["code"] == "preflight-firewall");
+        let firewall_findings = findings.filter(|finding| finding["code"] == "preflight-firewall");
         let text = |value: &serde_json::Value| value.as_str().unwrap().to_owned();
-        of_firewall.map(|found| (text(&found["host"]), text(&found["args"]["lines"]))).collect::<Vec<_>>()
+        firewall_findings.map(|found| (text(&found["host"]), text(&found["args"]["lines"]))).collect::<Vec<_>>()
     };
     let commands = advice();
     assert_eq!(commands.len(), HOSTS.len(), "{commands:?}");
@@ -117,7 +117,7 @@ fn nftables_is_managed_in_the_file_of_its_unit(demo: &Demo, host: &str) {
     demo.assert_plan_is_empty();
 }
 
-/// That version ignores `WatchdogSignal=`, and sends SIGABRT.
+/// systemd 239 ignores `WatchdogSignal=`, and sends SIGABRT.
 fn a_stopped_agent_is_restarted_as_on_systemd_239(demo: &Demo, host: &str) {
     let (directory, agent) =
         ("/run/systemd/system/quorate-agent.service.d", "$(systemctl show -p MainPID --value quorate-agent)");

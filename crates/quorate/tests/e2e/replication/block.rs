@@ -9,15 +9,15 @@ const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const LIMIT: Duration = Duration::from_secs(60);
 
 /// A server with unmanaged data is refused and left unchanged.
-fn foreign_data(demo: &Demo) {
+fn unmanaged_data_is_refused(demo: &Demo) {
     demo.sh("node2", "systemctl start mariadb && mariadb -e 'CREATE DATABASE somebodys'");
     let refused = demo.apply();
     assert_ne!(refused.code, 0, "{}", refused.stdout);
-    let said = format!("{}{}", refused.stdout, refused.stderr);
-    assert!(said.contains("somebodys") && said.contains("node2"), "{said}");
+    let output = format!("{}{}", refused.stdout, refused.stderr);
+    assert!(output.contains("somebodys") && output.contains("node2"), "{output}");
     assert_eq!(demo.sh("node2", "mariadb -NBe \"SHOW DATABASES LIKE 'somebodys'\""), "somebodys\n");
     for host in HOSTS {
-        assert_eq!(demo.try_sh(host, "test -e /var/lib/mysql/platform").0, 1, "{host}: a database was founded");
+        assert_eq!(demo.try_sh(host, "test -e /var/lib/mysql/platform").0, 1, "{host}: a database was created");
     }
     demo.sh("node2", "mariadb -e 'DROP DATABASE somebodys' && systemctl stop mariadb");
 }
@@ -55,7 +55,7 @@ fn writes_wait_for_a_replica_in_block_mode() {
     let mut demo = Demo::with("e2e-block", EXAMPLE, HOSTS.len());
     demo.edit("timing: safe ", "timing: fast ");
     demo.edit("onReplicaLoss: degrade", "onReplicaLoss: block");
-    foreign_data(&demo);
+    unmanaged_data_is_refused(&demo);
     demo.apply().expect(0);
     demo.wait_for_recovery("the database is whole");
     let witness = Witness::start(&demo, &demo.addresses());
@@ -63,23 +63,23 @@ fn writes_wait_for_a_replica_in_block_mode() {
 
     let (primary, sync, third) = demo.roles();
     // Stop the servers, not the hosts, so that etcd keeps its quorum. A server still acknowledges without its agent.
-    let each = |hosts: &[&String], command: &str| hosts.iter().for_each(|host| drop(demo.sh(host, command)));
+    let run_on = |hosts: &[&String], command: &str| hosts.iter().for_each(|host| drop(demo.sh(host, command)));
     let stop = "systemctl stop quorate-agent && systemctl kill --signal=KILL mariadb";
     let start = "systemctl start quorate-agent";
 
     // The third host has received the waiting commits, but was not synchronous at that time.
-    let lost_one = witness.now();
-    each(&[&sync], stop);
+    let sync_lost_at = witness.now();
+    run_on(&[&sync], stop);
     std::thread::sleep(Duration::from_secs(8));
     let confirmed = witness.now();
-    each(&[&third], stop);
+    run_on(&[&third], stop);
     std::thread::sleep(Duration::from_secs(3));
     let begun = witness.now();
     std::thread::sleep(Duration::from_secs(4));
     let ended = witness.now();
     let status = demo.run(&["db", "status"]);
     assert_ne!(status.code, 0, "{}", status.stdout);
-    each(&[&sync, &third], start);
+    run_on(&[&sync, &third], start);
     demo.wait_for_recovery("the replicas are back");
     // With such a short lease, the primary may have changed.
     let second = demo.pair().0;
@@ -88,29 +88,30 @@ fn writes_wait_for_a_replica_in_block_mode() {
     demo.wait_for_recovery("replication goes on");
     // One replica loses its disk. Commits that wait for it must not block its clone.
     let (last, sync, third) = demo.roles();
-    each(&[&sync, &third], stop);
+    run_on(&[&sync, &third], stop);
     demo.sh(&third, "find /var/lib/mysql -mindepth 1 -delete; systemctl start quorate-agent");
     std::thread::sleep(Duration::from_secs(3));
     demo.run(&["db", "reinit", &third, "--yes"]).expect(0);
     eventually("the one with the copy confirms", LIMIT, || demo.db_status()["record"]["sync"][0] == third.as_str());
-    each(&[&sync], start);
+    run_on(&[&sync], start);
     demo.wait_for_recovery("the other one is back");
-    // Only fencing that blames the server counts, because such a short lease may have expired in etcd.
-    let blamed = |host: &str| demo.sh(host, "journalctl -u quorate-agent | grep 'Fencing { why: \"server-' || true");
+    // Count only fencing caused by the server, because such a short lease may also expire in etcd.
+    let server_fencings =
+        |host: &str| demo.sh(host, "journalctl -u quorate-agent | grep 'Fencing { why: \"server-' || true");
     for primary in [primary, second, last] {
-        assert_eq!(blamed(&primary), "", "waiting is no fault of the server");
+        assert_eq!(server_fencings(&primary), "", "the server was fenced while it waited for a replica");
     }
 
     let (primary, sync, third) = demo.roles();
-    let server = || demo.sh(&primary, "systemctl show -p InvocationID mariadb");
-    let life = server();
-    each(&[&sync, &third], stop);
+    let invocation = || demo.sh(&primary, "systemctl show -p InvocationID mariadb");
+    let first_invocation = invocation();
+    run_on(&[&sync, &third], stop);
     std::thread::sleep(Duration::from_secs(3));
     hang_new_connections(&demo, &primary);
     // Without a successor, the agent waits for 30 s.
-    eventually("a server that hangs is restarted", Duration::from_secs(45), || server() != life);
-    assert_ne!(blamed(&primary), "", "hanging is");
-    each(&[&sync, &third], start);
+    eventually("a server that hangs is restarted", Duration::from_secs(45), || invocation() != first_invocation);
+    assert_ne!(server_fencings(&primary), "", "the hung server was not fenced");
+    run_on(&[&sync, &third], start);
     demo.wait_for_recovery("the replicas are back again");
 
     demo.lab.kill(&primary).unwrap();
@@ -118,20 +119,20 @@ fn writes_wait_for_a_replica_in_block_mode() {
     eventually("another host is primary", LIMIT, || demo.db_status()["primary"].as_str().is_some_and(|p| p != primary));
     demo.lab.start(&primary).unwrap();
     demo.wait_for_recovery("the killed primary is part of it again");
-    let back = witness.now();
+    let recovered_at = witness.now();
 
     for host in HOSTS {
         demo.sh(host, "systemctl --no-block reboot");
         std::thread::sleep(Duration::from_secs(5));
         demo.wait_for_recovery(&format!("{host} was restarted"));
     }
-    let testimony = witness.stop(&demo, &HOSTS);
-    println!("{:?}; writers waited {:?} for a new primary", testimony.acknowledged(), testimony.silence(lost, back));
-    testimony.assert_consistent();
-    let silence = testimony.silence(lost_one, confirmed);
-    println!("writers waited {silence:?} for the third host");
+    let report = witness.stop(&demo, &HOSTS);
+    println!("{:?}; writers waited {:?} for a new primary", report.acknowledged(), report.silence(lost, recovered_at));
+    report.assert_consistent();
+    let gap = report.silence(sync_lost_at, confirmed);
+    println!("writers waited {gap:?} for the third host");
     // The window lasts 8 s. A shorter gap is the only evidence that the third host released the waiting commits.
-    assert!(silence <= Duration::from_secs(5), "{silence:?} without the synchronous host");
-    let alone = testimony.history.operations.iter().filter(|o| o.good() && o.sent >= begun && o.ended <= ended);
-    assert_eq!(alone.count(), 0, "acknowledged with no replica");
+    assert!(gap <= Duration::from_secs(5), "{gap:?} without the synchronous host");
+    let unreplicated = report.history.operations.iter().filter(|o| o.good() && o.sent >= begun && o.ended <= ended);
+    assert_eq!(unreplicated.count(), 0, "acknowledged with no replica");
 }

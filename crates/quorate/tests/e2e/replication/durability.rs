@@ -1,4 +1,4 @@
-//! `replication.durability` changes without a restart, and a replica that crashed keeps the writes that it acknowledged.
+//! `replication.durability` changes without a restart, and a crashed replica keeps the writes that it acknowledged.
 
 use std::process::Command;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use crate::support::{Demo, Ended, HOSTS, eventually};
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const LIMIT: Duration = Duration::from_secs(240);
 const MEMBERS: [&str; 2] = ["node1", "node2"];
-/// Their events fill more than one page of the agent's search through the relay log.
+/// Enough writes to fill more than one page of the agent's relay log search.
 const APPLIED: usize = 1100;
 const UNAPPLIED: usize = 20;
 
@@ -51,7 +51,7 @@ impl Demo {
 }
 
 #[test]
-fn the_setting_changes_online_and_a_crashed_replica_applies_its_relay_log() {
+fn durability_changes_online_and_a_crashed_replica_applies_its_relay_log() {
     let two_members =
         EXAMPLE.replace("10.88.0.13, roles: [control, gateway, database]", "10.88.0.13, roles: [control, gateway]");
     let mut demo = Demo::with("e2e-durability", &two_members, HOSTS.len());
@@ -102,7 +102,7 @@ fn the_setting_changes_online_and_a_crashed_replica_applies_its_relay_log() {
 }
 
 #[test]
-fn a_relay_log_that_cannot_be_applied_outlasts_a_forced_failover() {
+fn a_relay_log_that_cannot_be_applied_is_kept_after_a_forced_failover() {
     let two_members =
         EXAMPLE.replace("10.88.0.13, roles: [control, gateway, database]", "10.88.0.13, roles: [control, gateway]");
     let mut demo = Demo::with("e2e-relay-kept", &two_members, HOSTS.len());
@@ -120,9 +120,9 @@ fn a_relay_log_that_cannot_be_applied_outlasts_a_forced_failover() {
         demo.db_status()["hosts"][&replica]["status"]["why"] == "not-eligible"
     });
     demo.run(&["db", "failover", "--force", "--yes", "--to", &replica]).expect(0);
-    let kept =
+    let count_inserts =
         "mariadb-binlog -v /var/lib/mysql/.quorate-old/relay-*/* | grep -c '### INSERT INTO `platform`.`relayed`'";
-    assert!(demo.sh(&replica, kept).trim().parse::<usize>().unwrap() >= UNAPPLIED);
+    assert!(demo.sh(&replica, count_inserts).trim().parse::<usize>().unwrap() >= UNAPPLIED);
     eventually("the history names the log", LIMIT, || {
         demo.run(&["history", "--json"]).stdout.contains("history-relay-log-kept")
     });

@@ -44,14 +44,15 @@ impl Demo {
     /// Cuts a host off from these addresses only. The caller predicts whether the database serves, because the rules
     /// model only whole hosts.
     #[track_caller]
-    fn cut_from(&self, what: &str, host: &str, from: Vec<IpAddr>, serves: bool) {
+    fn cut_from(&self, label: &str, host: &str, from: Vec<IpAddr>, serves: bool) {
         let cluster = self.cluster();
         let cut = Cut { from, direction: Direction::Both, except_ssh_of: None };
-        let strikes = vec![HostFault { host: host.into(), how: InjectionMethod::Fault(Fault::Cut(cut)) }];
-        let trial = Trial { name: format!("{host} from {what}"), faults: strikes, losses: vec![], partition: None };
+        let host_faults = vec![HostFault { host: host.into(), how: InjectionMethod::Fault(Fault::Cut(cut)) }];
+        let trial =
+            Trial { name: format!("{host} from {label}"), faults: host_faults, losses: vec![], partition: None };
         let mut prediction = Prediction::new(&cluster, &components::capabilities(&cluster), trial);
-        for promise in prediction.capabilities.iter_mut().filter(|p| p.capability == Capability::Database) {
-            promise.expected = if serves { Expected::Serves } else { Expected::Lost };
+        for predicted in prediction.capabilities.iter_mut().filter(|p| p.capability == Capability::Database) {
+            predicted.expected = if serves { Expected::Serves } else { Expected::Lost };
         }
         let file = self.directory().join("cut.json");
         std::fs::write(&file, serde_json::to_vec(&[prediction]).unwrap()).unwrap();
@@ -66,7 +67,7 @@ const HOLD: &str = "16";
 /// Cloudpods on three hosts (CP-2): losing either database host is tolerated, but not both. Then covers every failure
 /// mode of the primary and its replica.
 #[test]
-fn cloudpods_on_three_hosts() {
+fn cloudpods_on_three_hosts_fails_over_as_predicted() {
     let demo = Demo::with("e2e-failover-cp2", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     let (hosts, report) = lose_one_by_one(&demo, HOLD, &HOSTS, 1);
@@ -93,7 +94,7 @@ fn cloudpods_on_three_hosts() {
         let report = demo.drill_fault(&fault.replace("PRIMARY", &primary).replace("REPLICA", &replica));
         let seen = report["trials"][0]["observation"]["capabilities"].as_array().unwrap();
         println!("{fault}: {seen:?}");
-        // bench/replication.py holds the ceilings for these gaps.
+        // bench/replication.py checks the upper limits of these gaps.
         if ["pause host PRIMARY", "cut host PRIMARY", "freeze replication REPLICA", "kill host REPLICA"]
             .contains(&fault)
         {
@@ -125,7 +126,7 @@ fn the_database_survives_one_way_partitions() {
 /// Cloudpods on five hosts (CP-5): a control host and a database host fail together, a database host is cut off only
 /// from etcd or from its clients, and the operator forces a failover.
 #[test]
-fn cloudpods_on_five_hosts() {
+fn cloudpods_on_five_hosts_fails_over_as_predicted() {
     let example = with_gateway(CP5).replace("db1", "node4").replace("db2", "node5");
     let mut demo = Demo::with("e2e-failover-cp5", &example, 5);
     demo.apply().expect(0);
@@ -151,9 +152,9 @@ fn forced_failover(demo: &mut Demo) {
     demo.lab.kill(&primary).unwrap();
     demo.sh(&replica, "kill -9 $(pidof mariadbd)");
     std::thread::sleep(Duration::from_secs(8));
-    assert_eq!(demo.db_status()["primary"], serde_json::Value::Null, "nobody guesses");
-    let told = demo.run(&["db", "failover", "--force", "--yes"]).expect(0);
-    assert!(told.stdout.says(msg!("note-db-failover-warning")), "{}", told.stdout);
+    assert_eq!(demo.db_status()["primary"], serde_json::Value::Null, "an ineligible replica was promoted");
+    let output = demo.run(&["db", "failover", "--force", "--yes"]).expect(0);
+    assert!(output.stdout.says(msg!("note-db-failover-warning")), "{}", output.stdout);
     eventually("it is primary", Duration::from_secs(30), || demo.db_status()["primary"] == replica.as_str());
     demo.lab.start(&primary).unwrap();
     demo.wait_for_recovery("the old primary follows");
@@ -163,7 +164,7 @@ fn forced_failover(demo: &mut Demo) {
 /// A primary with a full disk hands over. A replica with a full disk counts as unhealthy until there is space again and
 /// MariaDB retries, which it does once a minute.
 #[test]
-fn full_disks() {
+fn the_database_reacts_to_full_disks_as_predicted() {
     let demo = Demo::with_small_disks("e2e-failover-full", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     for fault in cases(["fill replication PRIMARY", "fill replication REPLICA"], 1) {

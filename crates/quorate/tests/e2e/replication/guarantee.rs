@@ -17,14 +17,14 @@ fn await_code(demo: &Demo, command: &str, code: &str) {
 }
 
 #[test]
-fn replicas_are_candidates_only_while_they_are_complete() {
+fn replicas_are_failover_candidates_only_while_they_have_all_writes() {
     let demo = Demo::with("e2e-guarantee", include_str!("../../../../../examples/replication.yaml"), HOSTS.len());
     demo.apply().expect(0);
     let (primary, writer) = (demo.primary(), Writer::start(&demo));
     for stage in [
         semi_sync_is_toggled,
         semi_sync_is_disabled,
-        the_log_fails,
+        binlog_rotation_fails,
         a_failed_transaction_is_skipped,
         an_errant_transaction_is_unreadable,
         an_idle_session_holds_a_lock,
@@ -34,8 +34,8 @@ fn replicas_are_candidates_only_while_they_are_complete() {
         server_ids_are_changed,
         a_replica_is_delayed,
         a_table_is_dropped_on_a_replica,
-        log_files_are_deleted,
-        the_index_is_deleted_too,
+        binlog_files_are_deleted,
+        the_binlog_index_is_deleted_too,
     ] {
         writer.write(20, LIMIT);
         stage(&demo, primary);
@@ -59,8 +59,8 @@ fn semi_sync_is_disabled(demo: &Demo, primary: &str) {
     eventually("the history has the breach", LIMIT, || count() > before);
 }
 
-/// A directory in the way of a temporary file fails the rotation, although the disk has room.
-fn the_log_fails(demo: &Demo, primary: &str) {
+/// A directory at the path of a temporary file makes the rotation fail, although the disk has free space.
+fn binlog_rotation_fails(demo: &Demo, primary: &str) {
     let obstacle = "'/var/lib/mysql/mariadb-bin.~rec~'";
     let statements = "FLUSH BINARY LOGS;\nCREATE TABLE unlogged (id INT PRIMARY KEY);";
     demo.sh(primary, &format!("mkdir {obstacle}; echo '{statements}' | mariadb --force platform; rmdir {obstacle}"));
@@ -115,12 +115,12 @@ fn a_healthy_replica_skips_a_transaction(demo: &Demo, primary: &str) {
 
 fn replication_is_restarted_without_a_skip(demo: &Demo, _primary: &str) {
     let replica = &demo.pair().1;
-    let copy = || demo.sh(replica, "stat -c '%i %w' /var/lib/mysql/ibdata1");
-    let before = copy();
-    // The agent may start it first.
+    let data_file_id = || demo.sh(replica, "stat -c '%i %w' /var/lib/mysql/ibdata1");
+    let before = data_file_id();
+    // The agent may restart replication first.
     demo.try_sh(replica, "mariadb -e 'STOP SLAVE; START SLAVE'; sleep 3");
     demo.wait_for_recovery("the audit finds no gap");
-    assert_eq!(copy(), before);
+    assert_eq!(data_file_id(), before);
 }
 
 /// A replica ignores events with its own server ID.
@@ -145,7 +145,7 @@ fn a_table_is_dropped_on_a_replica(demo: &Demo, _primary: &str) {
     eventually("the replica is cloned", LIMIT, || demo.try_sh(replica, "mariadb -e 'DESC platform.wide'").0 == 0);
 }
 
-fn log_files_are_deleted(demo: &Demo, primary: &str) {
+fn binlog_files_are_deleted(demo: &Demo, primary: &str) {
     demo.sh(primary, "rm /var/lib/mysql/mariadb-bin.0*");
     await_code(demo, "history", "history-log-file-deleted");
     eventually("the index lists only existing files", LIMIT, || {
@@ -154,7 +154,7 @@ fn log_files_are_deleted(demo: &Demo, primary: &str) {
     demo.try_sh(&demo.roles().2, "mariadb -e 'STOP SLAVE; START SLAVE'; sleep 2");
 }
 
-fn the_index_is_deleted_too(demo: &Demo, primary: &str) {
+fn the_binlog_index_is_deleted_too(demo: &Demo, primary: &str) {
     demo.sh(primary, "rm /var/lib/mysql/mariadb-bin.*");
     let restarts =
         || demo.run(&["history", "--json"]).json()["events"].to_string().matches("history-log-restarted").count();

@@ -14,10 +14,10 @@ fn sql(demo: &Demo, host: &str, statement: &str) -> String {
 }
 
 #[track_caller]
-fn status_says(demo: &Demo, code: i32, words: &[impl Into<Expected> + Clone + std::fmt::Debug]) {
-    eventually(&format!("status says {words:?}"), LIMIT, || {
+fn status_says(demo: &Demo, code: i32, expected: &[impl Into<Expected> + Clone + std::fmt::Debug]) {
+    eventually(&format!("status says {expected:?}"), LIMIT, || {
         let status = demo.run(&["status"]);
-        status.code == code && words.iter().all(|word| status.stdout.says(word.clone()))
+        status.code == code && expected.iter().all(|text| status.stdout.says(text.clone()))
     });
 }
 
@@ -85,10 +85,10 @@ fn write_blocking_galera_members_are_reported() {
 }
 
 #[test]
-fn replicas_that_lack_writes_do_not_count() {
+fn replicas_that_lack_writes_are_reported_and_not_promoted() {
     let demo = Demo::deployed_as("e2e-lacking", REPLICATION, HOSTS.len());
     sql(&demo, demo.primary(), "CREATE TABLE t (id INT PRIMARY KEY)");
-    a_filter_is_set(&demo);
+    a_replication_filter_is_set(&demo);
     a_write_cannot_be_applied(&demo);
     the_primarys_port_is_blocked(&demo);
     a_replica_is_cut_off_from_the_primary(&demo);
@@ -105,7 +105,7 @@ fn all_have(demo: &Demo, rows: &str) {
     demo.wait_for_recovery("all follow");
 }
 
-fn a_filter_is_set(demo: &Demo) {
+fn a_replication_filter_is_set(demo: &Demo) {
     let (primary, replica) = demo.pair();
     // The agent restarts stopped replication, and a filter can be set only while it is stopped.
     let set = "STOP SLAVE SQL_THREAD; SET GLOBAL replicate_wild_ignore_table = 'platform.%'; START SLAVE";
@@ -142,11 +142,11 @@ fn drop_incoming(demo: &Demo, host: &str, packets: &str) {
 
 fn the_primarys_port_is_blocked(demo: &Demo) {
     let old = demo.primary();
-    let shut = |host| drop_incoming(demo, host, "tcp dport 3306");
-    shut(old);
+    let block_port = |host| drop_incoming(demo, host, "tcp dport 3306");
+    block_port(old);
     eventually("clients are served by another host", LIMIT, || demo.unresponsive_endpoints(&demo.cluster()).is_empty());
     assert_ne!(demo.primary(), old);
-    HOSTS.into_iter().for_each(shut);
+    HOSTS.into_iter().for_each(block_port);
     eventually("a primary that serves nobody is no success", LIMIT, || {
         let status = demo.run(&["db", "status", "--json"]);
         status.code == 4 && status.json()["unserved"][0].is_object()
@@ -159,10 +159,10 @@ fn the_primarys_port_is_blocked(demo: &Demo) {
 fn a_replica_is_cut_off_from_the_primary(demo: &Demo) {
     let (primary, _, third) = demo.roles();
     drop_incoming(demo, &third, "tcp sport 3307");
-    let said = msg!("note-replication-not-receiving", leader = primary);
-    status_says(demo, 3, &[&said]);
+    let expected = msg!("note-replication-not-receiving", leader = primary);
+    status_says(demo, 3, &[&expected]);
     let status = demo.run(&["db", "status"]).expect(3).stdout;
-    assert!(status.says(&said), "{status}");
+    assert!(status.says(&expected), "{status}");
     demo.run(&["db", "switchover", "--to", &third]).expect(1);
     demo.sh(&third, "nft delete table inet trial");
     demo.wait_for_recovery("it is connected again");
@@ -172,13 +172,13 @@ fn an_agent_is_stopped(demo: &Demo) {
     let (primary, replica, third) = demo.roles();
     let replaced = || demo.db_status()["record"]["sync"] == serde_json::json!([third]);
     demo.sh(&replica, "systemctl stop quorate-agent");
-    assert!(demo.run(&["node", "ok-to-stop", &primary]).code == 1 || replaced(), "nobody could take over");
+    assert!(demo.run(&["node", "ok-to-stop", &primary]).code == 1 || replaced(), "no replica could take over");
     eventually("the other replica is synchronous", LIMIT, replaced);
     // The former synchronous replica may still receive writes, and the primary must ignore its acknowledgements.
     drop_incoming(demo, &third, "tcp sport 3307");
     sql(demo, &primary, "INSERT INTO t VALUES (4)");
     let waits = sql(demo, &primary, "SELECT @@GLOBAL.rpl_semi_sync_master_enabled");
-    assert_eq!(waits, "0\n", "the write was acknowledged by a replica that is not on the record");
+    assert_eq!(waits, "0\n", "the write was acknowledged by a replica that is not recorded as synchronous");
     demo.sh(&third, "nft delete table inet trial");
     demo.sh(&replica, "systemctl start quorate-agent");
     all_have(demo, "1\n2\n3\n4\n");
@@ -200,14 +200,15 @@ fn a_backup_on_a_replica_includes_all_earlier_writes() {
     sql(&demo, primary, "CREATE TABLE t (id INT PRIMARY KEY)");
     sql(&demo, primary, "INSERT INTO t VALUES (1)");
     all_have(&demo, "1\n");
-    let number = wire::database::replication::last;
-    let write = |id: u8| number(&sql(&demo, primary, &format!("INSERT INTO t VALUES ({id}); SELECT @@last_gtid")));
-    let back_up = |demo: &Demo, alone: bool| {
-        let made = demo.run(&["db", "backup", "--json"]).expect(0);
-        assert_eq!(made.stderr.says(msg!("note-backup-without-primary")), alone, "{}", made.stderr);
-        assert_eq!(demo.run(&["db", "backup", "--list"]).stdout.says(msg!("backup-may-lack")), alone);
-        let made = made.json();
-        number(made["backup"]["record"]["gtid"].as_str().unwrap_or_else(|| panic!("{made}")))
+    let sequence_number = wire::database::replication::last;
+    let write =
+        |id: u8| sequence_number(&sql(&demo, primary, &format!("INSERT INTO t VALUES ({id}); SELECT @@last_gtid")));
+    let back_up = |demo: &Demo, without_primary: bool| {
+        let backup = demo.run(&["db", "backup", "--json"]).expect(0);
+        assert_eq!(backup.stderr.says(msg!("note-backup-without-primary")), without_primary, "{}", backup.stderr);
+        assert_eq!(demo.run(&["db", "backup", "--list"]).stdout.says(msg!("backup-may-lack")), without_primary);
+        let backup = backup.json();
+        sequence_number(backup["backup"]["record"]["gtid"].as_str().unwrap_or_else(|| panic!("{backup}")))
     };
 
     let lock = "BEGIN; SELECT * FROM t FOR UPDATE; DO SLEEP(8)";
@@ -236,7 +237,7 @@ fn a_backup_on_a_replica_includes_all_earlier_writes() {
 }
 
 #[test]
-fn an_abandoned_clone_does_not_hide_its_reason() {
+fn a_failed_reinit_keeps_the_replica_marked_as_diverged() {
     let demo = Demo::deployed_as("e2e-abandoned", REPLICATION, HOSTS.len());
     let (primary, replica) = demo.pair();
     sql(&demo, &primary, "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)");

@@ -18,7 +18,7 @@ use crate::support::writer::{Writer, Written};
 use crate::support::{Demo, ETCDCTL, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
-/// For a failover, a server's recovery and a host's start, on a busy machine.
+/// Covers a failover, a server's recovery and a host's boot, on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
 /// How long the protocol may take to converge (I8).
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(90);
@@ -40,7 +40,7 @@ impl Demo {
 
     /// The primary's agent always moves the etcd leadership away, because losing both at once slows down the failover.
     #[track_caller]
-    fn etcds_leader_leaves_the_primarys_host(&self) {
+    fn etcd_leadership_moves_off_the_primary(&self) {
         let primary = self.primary();
         self.move_etcd_leader_to(primary);
         eventually("etcd's leader has left the primary's host", 2 * LIMIT, || !self.leads_etcd(primary));
@@ -68,14 +68,14 @@ impl Demo {
         let status = self.run(&["db", "status", "--json"]).json();
         let next = status["record"]["sync"][0].as_str().unwrap();
         let client = HOSTS.iter().find(|h| **h != old && **h != next).unwrap();
-        let link = self.sh(old, "cat /sys/class/net/host0/address");
-        let link = link.trim();
-        self.sh(client, &format!("ip neigh replace {vip} lladdr {link} dev host0 nud permanent"));
-        let mut handing_over = self.spawn(&["db", "switchover"]);
+        let mac = self.sh(old, "cat /sys/class/net/host0/address");
+        let mac = mac.trim();
+        self.sh(client, &format!("ip neigh replace {vip} lladdr {mac} dev host0 nud permanent"));
+        let mut switchover = self.spawn(&["db", "switchover"]);
         eventually("the old host gives the address up", LIMIT, || !self.holders(&HOSTS, &vip).contains(&old));
-        let (_, said) = self.try_sh(client, &format!("timeout 5 bash -c '</dev/tcp/{vip}/3306' 2>&1"));
-        assert!(said.contains("refused"), "{said}");
-        assert!(handing_over.wait().unwrap().success());
+        let (_, output) = self.try_sh(client, &format!("timeout 5 bash -c '</dev/tcp/{vip}/3306' 2>&1"));
+        assert!(output.contains("refused"), "{output}");
+        assert!(switchover.wait().unwrap().success());
         self.sh(client, &format!("ip neigh del {vip} dev host0"));
         self.wait_for_recovery("the lead was handed over");
     }
@@ -115,7 +115,7 @@ impl Demo {
 
     /// Asserts that every host has all acknowledged writes. Replicas may lag briefly.
     #[track_caller]
-    fn nothing_is_lost(&self, written: &Written) {
+    fn assert_no_write_is_lost(&self, written: &Written) {
         assert!(!written.acknowledged.is_empty());
         for host in HOSTS {
             written.assert_on(self, host);
@@ -123,7 +123,7 @@ impl Demo {
     }
 
     /// No commit waits for the asynchronous replica, but its stale thread on the primary would block its reconnection.
-    fn the_connection_to_a_dead_replica_ends(&mut self) {
+    fn the_connection_to_a_dead_replica_is_closed(&mut self) {
         let (primary, sync) = self.pair();
         let replica = HOSTS.into_iter().find(|host| *host != primary && *host != sync).unwrap();
         let connections = |demo: &Self| demo.sh(&primary, "ss -Htn state established sport = :3307 | wc -l");
@@ -148,7 +148,7 @@ impl Demo {
 }
 
 #[test]
-fn a_replicated_database_fails_over_and_loses_nothing() {
+fn a_replicated_database_fails_over_without_losing_writes() {
     let mut demo = Demo::with("e2e-replication", EXAMPLE, HOSTS.len());
     demo.apply().expect(0);
     demo.status().expect(0);
@@ -161,7 +161,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     let again = demo.run(&["apply", "--yes", "--json"]).expect(0).json();
     assert_eq!(again["outcomes"].as_object().unwrap().len(), 0, "{again}");
 
-    demo.etcds_leader_leaves_the_primarys_host();
+    demo.etcd_leadership_moves_off_the_primary();
 
     // The server is killed.
     let writer = Writer::start(&demo);
@@ -172,7 +172,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     writer.write(20, LIMIT);
     demo.the_ruleset_is_flushed(&writer);
     let written = writer.stop();
-    demo.nothing_is_lost(&written);
+    demo.assert_no_write_is_lost(&written);
     println!("server killed: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
 
     // The host is killed, and comes back.
@@ -185,13 +185,13 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     writer.write(50, LIMIT / 2);
     demo.lab.start(lost).unwrap();
     demo.wait_for_recovery("the killed host is part of it again");
-    assert_ne!(demo.primary(), lost, "it does not take the lead back");
+    assert_ne!(demo.primary(), lost, "the former primary must not fail back");
     writer.write(20, LIMIT);
     let written = writer.stop();
-    demo.nothing_is_lost(&written);
+    demo.assert_no_write_is_lost(&written);
     println!("host killed: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
 
-    demo.the_connection_to_a_dead_replica_ends();
+    demo.the_connection_to_a_dead_replica_is_closed();
     demo.a_stale_arp_client_is_refused();
 
     // A changed setting causes a rolling restart, which the writer hardly notices.
@@ -207,7 +207,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     for host in HOSTS {
         assert_eq!(demo.sh(host, "mariadb -NBe 'SELECT @@max_connections'").trim(), "123", "{host}");
     }
-    demo.nothing_is_lost(&written);
+    demo.assert_no_write_is_lost(&written);
     println!("restarts: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
     assert!(handovers() > handovers_before, "{primary} restarted without a planned handover");
     assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
@@ -218,9 +218,9 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     demo.move_etcd_leader_to(&replica);
     demo.run(&["node", "drain", &replica]).expect(0);
     let sync = demo.db_status()["record"]["sync"].to_string();
-    assert!(!sync.contains(&replica), "a drained host confirms writes: {sync}");
-    demo.etcds_leader_leaves_the_primarys_host();
-    assert!(!demo.leads_etcd(&replica), "a drained host was given etcd's lead");
+    assert!(!sync.contains(&replica), "a drained host is synchronous: {sync}");
+    demo.etcd_leadership_moves_off_the_primary();
+    assert!(!demo.leads_etcd(&replica), "a drained host became the etcd leader");
     demo.run(&["node", "undrain", &replica]).expect(0);
     demo.wait_for_recovery("no host is drained");
 
@@ -233,10 +233,10 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     // `destroy` removes everything, including the virtual IP and the firewall table, but keeps the data.
     demo.sh("node1", "mount --bind /var/lib/quorate /var/lib/quorate");
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
-    assert_eq!(demo.sh("node1", "ls -A /var/lib/quorate"), "", "a disk of its own stays, empty");
+    assert_eq!(demo.sh("node1", "ls -A /var/lib/quorate"), "", "a mount point is kept and emptied");
     assert_eq!(demo.holders(&HOSTS, &format!("{}111", demo.prefix())), [""; 0]);
     for host in HOSTS {
-        assert_eq!(demo.sh(host, "nft list tables"), "", "{host}: nobody is kept out any more");
+        assert_eq!(demo.sh(host, "nft list tables"), "", "{host}: firewall tables remain");
         assert_eq!(demo.try_sh(host, "systemctl is-active mariadb").1.trim(), "inactive", "{host}");
         demo.sh(host, "test -d /var/lib/mysql/platform");
     }

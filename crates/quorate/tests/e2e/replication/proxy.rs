@@ -22,9 +22,9 @@ struct Clients {
 }
 
 impl Clients {
-    fn open(&self, last: u8, port: u16) -> Result<Conn, mysql::Error> {
+    fn open(&self, last_octet: u8, port: u16) -> Result<Conn, mysql::Error> {
         let options = OptsBuilder::new()
-            .ip_or_hostname(Some(format!("{}{last}", self.demo.prefix())))
+            .ip_or_hostname(Some(format!("{}{last_octet}", self.demo.prefix())))
             .tcp_port(port)
             .user(Some("platform"))
             .pass(Some(&self.password))
@@ -57,10 +57,10 @@ impl Clients {
 
     /// The recent logs of the agents, HAProxy and MariaDB.
     fn recent_logs(&self) -> String {
-        let said = |host: &&str| {
+        let journal = |host: &&str| {
             self.demo.sh(host, "journalctl -o short-precise --since -12s -u quorate-agent -u haproxy -u mariadb")
         };
-        HOSTS.iter().map(|host| format!("{host}:\n{}", said(host))).collect()
+        HOSTS.iter().map(|host| format!("{host}:\n{}", journal(host))).collect()
     }
 
     /// Writes a value, which may already exist.
@@ -114,8 +114,8 @@ fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
     eventually("both replicas are read from", LIMIT, || clients.read_from() == replicas);
 
     // A replica whose applier fails has an unknown lag. Its sessions are closed, and it gets no new ones.
-    let alone = |statement: &str| format!("mariadb platform -e 'SET sql_log_bin = 0; {statement}'");
-    demo.sh(&host, &alone("RENAME TABLE seen TO hidden"));
+    let unlogged = |statement: &str| format!("mariadb platform -e 'SET sql_log_bin = 0; {statement}'");
+    demo.sh(&host, &unlogged("RENAME TABLE seen TO hidden"));
     clients.write(2);
     let since = Instant::now();
     eventually("its sessions are shut", LIMIT, || reader.query_drop("DO 1").is_err());
@@ -150,7 +150,7 @@ fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
 
     // Once the replicas have caught up, readers move back to them.
     demo.sh(last, "for id in $(mariadb -NBe \"SELECT id FROM information_schema.processlist WHERE info LIKE 'SELECT SLEEP%'\"); do mariadb -e \"KILL $id\"; done");
-    demo.sh(&host, &alone("RENAME TABLE hidden TO seen"));
+    demo.sh(&host, &unlogged("RENAME TABLE hidden TO seen"));
     eventually("the primary's readers go back", LIMIT, || reader.query_drop("DO 1").is_err());
     eventually("both replicas are read from again", LIMIT, || clients.read_from() == replicas);
     eventually("all is well", LIMIT, || demo.status().code == 0);
@@ -161,10 +161,10 @@ fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
     let since = Instant::now();
     demo.run(&["db", "switchover"]).expect(0);
     assert!(writer.query_drop("INSERT INTO seen VALUES (3)").is_err(), "its session has ended");
-    assert!(idle.query_drop("DO 1").is_err(), "so has one that did nothing");
-    let led = || (0..6).map(|_| clients.primary()).collect::<Option<BTreeSet<String>>>();
+    assert!(idle.query_drop("DO 1").is_err(), "idle sessions are closed too");
+    let write_hosts = || (0..6).map(|_| clients.primary()).collect::<Option<BTreeSet<String>>>();
     eventually("writers are led to the new primary", LIMIT, || {
-        led().is_some_and(|to| to.len() == 1 && !to.contains(&old))
+        write_hosts().is_some_and(|to| to.len() == 1 && !to.contains(&old))
     });
     let new = clients.primary().unwrap();
     println!("writers were led to the new primary {:?} after the order", since.elapsed());

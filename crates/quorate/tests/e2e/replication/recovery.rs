@@ -20,9 +20,9 @@ fn a_replicated_database_recovers_automatically() {
     );
     demo.sh(BACKUP_HOST, "mkdir /srv/backup");
     demo.apply().expect(0);
-    log_cannot_be_truncated(&mut demo);
-    reads_write_nothing(&demo);
-    events_follow_the_primary(&mut demo);
+    binlog_cannot_be_truncated(&mut demo);
+    memory_table_reads_do_not_diverge_a_replica(&demo);
+    scheduled_events_follow_the_primary(&mut demo);
     restores_writes_missed_by_the_backup_host(&mut demo);
     backup_host_server_fails(&demo);
     backup_directory_is_missing(&demo);
@@ -45,7 +45,7 @@ fn sql(demo: &Demo, host: &str, statement: &str) -> String {
 
 /// A primary loses power with an unacknowledged transaction in its log, followed by `CREATE TABLE`. MariaDB cannot
 /// truncate DDL from the log, so it no longer starts as a replica.
-fn log_cannot_be_truncated(demo: &mut Demo) {
+fn binlog_cannot_be_truncated(demo: &mut Demo) {
     let old = demo.primary();
     sql(demo, old, "CREATE TABLE tail (v INT)");
     demo.wait_for_recovery("before the loss");
@@ -59,8 +59,8 @@ fn log_cannot_be_truncated(demo: &mut Demo) {
     eventually("another host is primary", LIMIT, || demo.db_status()["primary"].as_str().is_some_and(|p| p != old));
     demo.lab.start(old).unwrap();
     demo.wait_for_recovery("its data were copied again");
-    let said = demo.sh(old, "journalctl -b -u mariadb -o cat | grep -c 'Cannot truncate the binary log' || true");
-    assert_eq!(said.trim(), "1", "the server was not tried again and again");
+    let output = demo.sh(old, "journalctl -b -u mariadb -o cat | grep -c 'Cannot truncate the binary log' || true");
+    assert_eq!(output.trim(), "1", "the failed start must not be retried");
     demo.sh(old, "test -d /var/lib/mysql/.quorate-old/platform");
     for host in HOSTS {
         assert_eq!(sql(demo, host, "SELECT COUNT(*) FROM tail; SHOW TABLES"), "0\ntail\n", "{host}");
@@ -69,7 +69,7 @@ fn log_cannot_be_truncated(demo: &mut Demo) {
 
 /// A restart empties MEMORY tables, and the server logs that when a session first opens one. A read on a replica must
 /// not make it diverge.
-fn reads_write_nothing(demo: &Demo) {
+fn memory_table_reads_do_not_diverge_a_replica(demo: &Demo) {
     let primary = primary(demo);
     sql(demo, &primary, "CREATE TABLE cached (v INT) ENGINE=MEMORY; INSERT INTO cached VALUES (1)");
     // After a crash, the last write to such a table is truncated from the log and fetched again. A later write prevents
@@ -79,20 +79,25 @@ fn reads_write_nothing(demo: &Demo) {
     eventually("the replica has the row", LIMIT, || {
         demo.try_sh(replica, "mariadb -NBe 'SELECT c.v + l.v FROM platform.cached c, platform.later l'").1 == "2\n"
     });
-    let end = "p=$(systemctl show -p MainPID --value mariadb); kill -KILL $p; while kill -0 $p 2>/dev/null; do sleep 0.05; done";
-    demo.sh(replica, end);
+    let kill_server = "p=$(systemctl show -p MainPID --value mariadb); kill -KILL $p; while kill -0 $p 2>/dev/null; do sleep 0.05; done";
+    demo.sh(replica, kill_server);
     eventually("the replica follows again", LIMIT, || {
         demo.try_sh(replica, "mariadb -e 'SHOW SLAVE STATUS\\G' | grep -q 'Slave_IO_Running: Yes'").0 == 0
     });
     assert_eq!(sql(demo, replica, "SELECT COUNT(*) FROM cached"), "0\n");
-    let own = "SELECT @@gtid_binlog_pos LIKE CONCAT('%-', @@server_id, '-%')";
-    assert_eq!(sql(demo, replica, own), "0\n", "{}", sql(demo, replica, "SELECT @@gtid_binlog_pos, @@server_id"));
+    let has_local_gtid = "SELECT @@gtid_binlog_pos LIKE CONCAT('%-', @@server_id, '-%')";
+    assert_eq!(
+        sql(demo, replica, has_local_gtid),
+        "0\n",
+        "{}",
+        sql(demo, replica, "SELECT @@gtid_binlog_pos, @@server_id")
+    );
     sql(demo, &primary, "DROP TABLE cached, later");
     demo.wait_for_recovery("the replica follows");
 }
 
 /// A scheduled event runs only on the current primary, and a disabled one stays disabled.
-fn events_follow_the_primary(demo: &mut Demo) {
+fn scheduled_events_follow_the_primary(demo: &mut Demo) {
     let every = "ON SCHEDULE EVERY 1 SECOND";
     let first = &primary(demo);
     sql(demo, first, "CREATE TABLE ticks (id SERIAL, host VARCHAR(64))");
@@ -167,17 +172,17 @@ fn backup_host_server_fails(demo: &Demo) {
     let error = "/usr/sbin/mariadbd: unknown variable 'nonsense=1'*";
     let cause = msg!("note-replication-start-fails", error = error).on("node3");
     eventually("the cause is named", LIMIT, || demo.run(&["db", "status"]).stdout.says(&cause));
-    let said = demo.run(&["status"]).expect(3).stdout;
+    let output = demo.run(&["status"]).expect(3).stdout;
     assert!(
-        said.says(&cause) && said.contains(&format!("`quorate db reinit node3 {}`", demo.file().display())),
-        "{said}"
+        output.says(&cause) && output.contains(&format!("`quorate db reinit node3 {}`", demo.file().display())),
+        "{output}"
     );
 
     let primary = demo.primary();
     sql(demo, primary, "INSERT INTO tail VALUES (7)");
     demo.sh(BACKUP_HOST, "systemctl start quorate-binlogs");
-    let brought = demo.sh(BACKUP_HOST, "ls /srv/backup/demo/binlog");
-    assert!(brought.lines().any(|host| host != BACKUP_HOST), "{brought}");
+    let archived = demo.sh(BACKUP_HOST, "ls /srv/backup/demo/binlog");
+    assert!(archived.lines().any(|host| host != BACKUP_HOST), "{archived}");
     let begun = Instant::now();
     let applied = demo.run(&["apply", "--yes"]).expect(1);
     // The only evidence that apply does not wait out the server's 600 s start timeout.
@@ -187,8 +192,8 @@ fn backup_host_server_fails(demo: &Demo) {
     assert!((applied.stdout.clone() + &applied.stderr).says(cause), "{applied:?}");
 
     demo.sh(BACKUP_HOST, "rm /etc/mysql/mariadb.conf.d/99-trial.cnf");
-    let answers = || demo.try_sh(BACKUP_HOST, "mariadb -e 'SELECT 1'").0 == 0;
-    eventually("the server starts by itself", LIMIT, answers);
+    let responds = || demo.try_sh(BACKUP_HOST, "mariadb -e 'SELECT 1'").0 == 0;
+    eventually("the server starts by itself", LIMIT, responds);
     // The failed run is still incomplete.
     eventually("the run is named", LIMIT, || {
         let status = demo.status();
@@ -208,14 +213,14 @@ fn backup_directory_is_missing(demo: &Demo) {
         (demo.run(&["db", "backup", "--list", "--json"]).expect(0).json(), demo.state().join("etcd.snapshot"));
     assert_eq!(list["snapshots"].as_array().map(Vec::len), Some(1), "{list:#}");
     let name = list["snapshots"][0]["name"].as_str().unwrap();
-    for words in [&["snapshot", "list"][..], &["snapshot", "save", file.to_str().unwrap(), "--backup", "latest"]] {
-        let said = demo.run(words).expect(0).stdout;
-        assert!(said.contains(name) && said.says(msg!("snapshot-by-this")), "{said}");
+    for args in [&["snapshot", "list"][..], &["snapshot", "save", file.to_str().unwrap(), "--backup", "latest"]] {
+        let output = demo.run(args).expect(0).stdout;
+        assert!(output.contains(name) && output.says(msg!("snapshot-by-this")), "{output}");
     }
     assert!(std::fs::metadata(&file).unwrap().len() > 20_000);
     demo.sh(BACKUP_HOST, "mv /srv/backup /srv/away");
-    let said = demo.run(&["status"]).expect(3).stdout;
-    assert!(said.says(msg!("note-backup-directory-gone", directory = "/srv/backup")), "{said}");
+    let output = demo.run(&["status"]).expect(3).stdout;
+    assert!(output.says(msg!("note-backup-directory-gone", directory = "/srv/backup")), "{output}");
     demo.sh(BACKUP_HOST, "mkdir /srv/backup");
     let refused = demo.run(&["db", "backup"]).expect(1).stderr;
     assert!(refused.says(msg!("note-backup-directory-other", root = "/srv/backup/demo")), "{refused}");

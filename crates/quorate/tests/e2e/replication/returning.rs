@@ -40,28 +40,30 @@ impl Absence {
 }
 
 #[test]
-fn the_old_primary_returns_at_every_moment_of_the_failover() {
+fn no_write_is_lost_if_the_old_primary_returns_in_any_failover_phase() {
     let mut demo = Demo::with("e2e-returning", EXAMPLE, HOSTS.len());
     demo.apply().expect(0);
     demo.wait_for_recovery("the database is whole");
     let witness = Witness::start(&demo, &demo.addresses());
     let mut trials = Vec::new();
-    let absences = [Absence::CutOff, Absence::Frozen, Absence::WithoutPower];
-    for absence in absences {
-        for away in cases(OUTAGE_MS.map(Duration::from_millis), 1) {
+    let outages = [Absence::CutOff, Absence::Frozen, Absence::WithoutPower];
+    for outage in outages {
+        for duration in cases(OUTAGE_MS.map(Duration::from_millis), 1) {
             let (old, _) = demo.pair();
             let begun = witness.now();
-            absence.of(&mut demo, &old, away);
-            demo.wait_for_recovery(&format!("{absence:?} for {away:?}"));
+            outage.of(&mut demo, &old, duration);
+            demo.wait_for_recovery(&format!("{outage:?} for {duration:?}"));
             let (new, _) = demo.pair();
-            trials.push((absence, away, old, new, begun, witness.now()));
+            trials.push((outage, duration, old, new, begun, witness.now()));
         }
     }
-    let testimony = witness.stop(&demo, &HOSTS);
-    for (absence, away, old, new, begun, ended) in trials {
-        let (silence, whole) = (testimony.silence(begun, ended), Duration::from_micros(ended - begun));
-        println!("{absence:?} for {away:?}: {old} → {new}, writers waited {silence:.1?}, whole after {whole:.1?}");
+    let report = witness.stop(&demo, &HOSTS);
+    for (outage, duration, old, new, begun, ended) in trials {
+        let (gap, recovery_time) = (report.silence(begun, ended), Duration::from_micros(ended - begun));
+        println!(
+            "{outage:?} for {duration:?}: {old} → {new}, writers waited {gap:.1?}, whole after {recovery_time:.1?}"
+        );
     }
-    println!("{:?}", testimony.acknowledged());
-    testimony.assert_consistent();
+    println!("{:?}", report.acknowledged());
+    report.assert_consistent();
 }

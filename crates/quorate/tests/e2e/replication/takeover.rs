@@ -1,4 +1,5 @@
-//! A synchronous replica deposes a lost primary without waiting for etcd, and never a primary that etcd still answers.
+//! A synchronous replica deposes a lost primary before its lease expires, but never a primary that can still reach
+//! etcd.
 
 use std::time::Duration;
 

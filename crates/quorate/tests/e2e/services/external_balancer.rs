@@ -34,13 +34,13 @@ spec:
 "#;
 
 #[test]
-fn an_existing_balancer_works_as_exported_and_is_watched() {
+fn an_external_balancer_works_with_the_exported_config_and_is_monitored() {
     let demo = Demo::with("e2e-outside", &(FILE.to_owned() + &server()), 3);
     let mut export = Command::new(env!("CARGO_BIN_EXE_quorate"));
     export.args(["export", "balancer", "--for", "haproxy"]).arg(demo.file());
     let exported = Ended::from(export.output().unwrap()).expect(0).stdout;
-    let take = ["sh", "-c", "cat >> /etc/haproxy/haproxy.cfg && systemctl restart haproxy"];
-    assert_eq!(demo.lab.exec_with_stdin("node3", &take, exported.as_bytes()).unwrap().code, 0, "{exported}");
+    let install_config = ["sh", "-c", "cat >> /etc/haproxy/haproxy.cfg && systemctl restart haproxy"];
+    assert_eq!(demo.lab.exec_with_stdin("node3", &install_config, exported.as_bytes()).unwrap().code, 0, "{exported}");
     demo.apply().expect(0);
     let address = format!("{}13:7070", demo.prefix());
     assert_eq!(server_report(&address)["HOST"], "node1");
@@ -51,7 +51,7 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
     });
 
     each_gateway_is_probed(&demo);
-    by_its_name(&demo);
+    the_balancer_is_addressed_by_name(&demo);
 
     demo.sh("node3", BLOCK_PORT);
     let seen = demo.run(&["status"]);
@@ -61,12 +61,13 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
     eventually("one gateway is left", LIMIT, || demo.status().code == 3);
     assert_eq!(server_report(&address)["HOST"], "node1");
 
-    // The same in front of a platform's own ports, once they have been seen open (R517-2).
+    // The balancer is also monitored for ports that the platform serves, once they have been seen open (R517-2).
     let text = std::fs::read_to_string(demo.file()).unwrap();
-    let theirs = text.split("  services:").next().unwrap().replace("ports: [80,", "portsBy: platform, ports: [80,");
+    let platform_owned =
+        text.split("  services:").next().unwrap().replace("ports: [80,", "portsBy: platform, ports: [80,");
     let platform =
         "  platform: { kind: rancher }\n  services: [{ name: mysql, hosts: [node1], capability: database }]\n";
-    std::fs::write(demo.file(), theirs + platform).unwrap();
+    std::fs::write(demo.file(), platform_owned + platform).unwrap();
     demo.sh("node3", "systemctl stop haproxy");
     demo.apply().expect(0);
     let listen = "for port in 80 7070; do systemd-run --quiet socat TCP-LISTEN:$port,fork,reuseaddr SYSTEM:cat; done";
@@ -81,18 +82,19 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
 /// Enables or disables these gateways in the balancer, for port 7070.
 fn set(demo: &Demo, state: &str, gateways: &[&str]) {
     for gateway in gateways {
-        let order = format!("{state} server demo_platform_7070/{gateway}");
-        assert_eq!(demo.sh("node3", &format!("echo {order} | socat - /run/haproxy/admin.sock")).trim(), "");
+        let command = format!("{state} server demo_platform_7070/{gateway}");
+        assert_eq!(demo.sh("node3", &format!("echo {command} | socat - /run/haproxy/admin.sock")).trim(), "");
     }
 }
 
 /// R517-2: the balancer stops using one gateway for one port, and then a firewall blocks that port.
 fn each_gateway_is_probed(demo: &Demo) {
-    let says = |text: Expected| eventually(&format!("{text:?}"), LIMIT, || demo.run(&["status"]).stdout.says(&text));
+    let await_status =
+        |text: Expected| eventually(&format!("{text:?}"), LIMIT, || demo.run(&["status"]).stdout.says(&text));
     set(demo, "disable", &["node2"]);
-    says(msg!("note-endpoint-external-unused", port = 7070, endpoint = "platform", hosts = "node2"));
+    await_status(msg!("note-endpoint-external-unused", port = 7070, endpoint = "platform", hosts = "node2"));
     demo.sh("node2", BLOCK_PORT);
-    says(msg!("note-endpoint-external-shut", port = 7070, hosts = "node2"));
+    await_status(msg!("note-endpoint-external-shut", port = 7070, hosts = "node2"));
     demo.sh("node2", "nft delete table inet shut");
     set(demo, "enable", &["node2"]);
     eventually("both are used again", LIMIT, || {
@@ -108,7 +110,7 @@ fn each_gateway_is_probed(demo: &Demo) {
 }
 
 /// The balancer has a DNS name that the hosts resolve. On this machine it is the loopback, so no DNS server is queried.
-fn by_its_name(demo: &Demo) {
+fn the_balancer_is_addressed_by_name(demo: &Demo) {
     const NAME: &str = "localhost";
     let address = format!("{}13", demo.prefix());
     let on_hosts = |script: &str| ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, script)));

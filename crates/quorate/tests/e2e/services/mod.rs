@@ -52,21 +52,21 @@ impl Demo {
 }
 
 /// The distinct values of a field in nine responses.
-fn distinct_values(address: &str, what: &str) -> BTreeSet<String> {
-    (0..9).map(|_| server_report(address)[what].as_str().unwrap().to_owned()).collect()
+fn distinct_values(address: &str, field: &str) -> BTreeSet<String> {
+    (0..9).map(|_| server_report(address)[field].as_str().unwrap().to_owned()).collect()
 }
 
 #[test]
-fn a_service_is_published_and_replaced_without_a_failed_request() {
+fn a_service_is_published_and_updated_without_a_failed_request() {
     let demo = Demo::deployed("e2e-service");
     let address = format!("{}:80", demo.platform_vip());
     demo.append(&(WEB.to_owned() + &server()));
-    let said = demo.apply().expect(0).stdout;
+    let output = demo.apply().expect(0).stdout;
     demo.assert_plan_is_empty();
     published(&demo, &address);
     let password = demo.password("platform");
     let readable = "cat /proc/[0-9]*/cmdline; systemctl show 'quorate-*'; find /etc /run /opt -type f -perm -o=r -size -99k | xargs cat";
-    assert!(!(said + &demo.try_sh("node1", &format!("({readable}) | tr -cd '[:print:]'")).1).contains(&password));
+    assert!(!(output + &demo.try_sh("node1", &format!("({readable}) | tr -cd '[:print:]'")).1).contains(&password));
 
     let load = Load::start(&address, "POST");
     demo.edit("VERSION: one", "VERSION: two");
@@ -78,11 +78,11 @@ fn a_service_is_published_and_replaced_without_a_failed_request() {
     load.assert_none_failed();
     assert_eq!(distinct_values(&address, "VERSION"), ["two".to_owned()].into());
 
-    slow_servers(&demo, &address);
-    servers_come_and_go(&demo, &address);
+    slow_instances_get_no_new_requests(&demo, &address);
+    restarts_and_reloads_drop_no_connection(&demo, &address);
     let report = demo.drill_for("5", &["--fault", "stop service/web node2"]).expect(0).json();
-    let promised = &report["trials"][0]["prediction"]["capabilities"][0];
-    assert_eq!(*promised, json!({ "capability": "control", "expected": "serves" }));
+    let predicted = &report["trials"][0]["prediction"]["capabilities"][0];
+    assert_eq!(*predicted, json!({ "capability": "control", "expected": "serves" }));
 
     HOSTS.iter().for_each(|host| drop(demo.sh(host, &format!("systemctl stop --no-block {UNIT}"))));
     eventually("the maintenance page is shown", LIMIT, || {
@@ -108,7 +108,7 @@ fn published(demo: &Demo, address: &str) {
 fn rolled_back(demo: &Demo, password: &str) {
     let others = || ["node2", "node3"].map(|host| demo.invocation(host, UNIT));
     let before = others();
-    for (sound, wrong, words) in [
+    for (valid, invalid, expected) in [
         ("VERSION: two", "VERSION: broken", "cannot make sense of mysql://platform:[redacted]@".into()),
         ("http: /ping", "http: /missing", "404".into()),
         (
@@ -117,11 +117,14 @@ fn rolled_back(demo: &Demo, password: &str) {
             msg!("note-service-port-silent"),
         ),
     ] {
-        demo.edit(sound, wrong);
+        demo.edit(valid, invalid);
         let failed = demo.apply().expect(1);
-        let said = failed.stdout + &failed.stderr;
-        assert!(said.says(words) && said.says(msg!("note-rollback-done")) && !said.contains(password), "{said}");
-        demo.edit(wrong, sound);
+        let output = failed.stdout + &failed.stderr;
+        assert!(
+            output.says(expected) && output.says(msg!("note-rollback-done")) && !output.contains(password),
+            "{output}"
+        );
+        demo.edit(invalid, valid);
     }
     demo.sh("node1", "! grep 8090 /etc/quorate/gateway/haproxy.cfg");
     demo.apply().expect(0);
@@ -129,9 +132,10 @@ fn rolled_back(demo: &Demo, password: &str) {
 }
 
 /// An instance that is too slow for its check gets no new requests, unless all are slow. No request is aborted.
-fn slow_servers(demo: &Demo, address: &str) {
+fn slow_instances_get_no_new_requests(demo: &Demo, address: &str) {
     let load = Load::start(address, "POST");
-    let busy = |host: &str, how: &str| drop(demo.sh(host, &format!("{how} /var/lib/quorate-services/web/busy")));
+    let busy =
+        |host: &str, command: &str| drop(demo.sh(host, &format!("{command} /var/lib/quorate-services/web/busy")));
     busy("node1", "touch");
     eventually("the others take its requests", LIMIT, || !distinct_values(address, "HOST").contains("node1"));
     HOSTS.iter().for_each(|host| busy(host, "touch"));
@@ -142,7 +146,7 @@ fn slow_servers(demo: &Demo, address: &str) {
     load.assert_none_failed();
 }
 
-fn servers_come_and_go(demo: &Demo, address: &str) {
+fn restarts_and_reloads_drop_no_connection(demo: &Demo, address: &str) {
     let mut sockets = kill_instance_under_load(demo, address, &HOSTS, "node1", UNIT);
     // A gateway reload also interrupts no WebSocket and no request.
     let load = Load::start(address, "POST");
@@ -167,7 +171,7 @@ pub fn kill_instance_under_load(
     // A server with fewer connections than the others gets more of the new ones.
     let mut sockets: Vec<WebSocket> = Vec::new();
     while sockets.iter().filter(|socket| socket.host != host).count() < 500 {
-        assert!(sockets.len() < 1000, "{host} gets most of them");
+        assert!(sockets.len() < 1000, "{host} gets most of the connections");
         sockets.push(WebSocket::open(address));
     }
     let on_gateways = |script: &str| gateways.iter().map(|host| demo.sh(host, script)).collect::<Vec<_>>();
@@ -177,7 +181,7 @@ pub fn kill_instance_under_load(
         let kib = on_gateways("ps -o rss= -p $(pgrep -nf gateway/haproxy.cf[g])");
         kib.iter().map(|kib| kib.trim().parse::<u64>().unwrap() / 1024).max().unwrap()
     };
-    let at_first = mib();
+    let initial_mib = mib();
     for _ in 0..if is_full_suite() { 20 } else { 2 } {
         let killed = demo.invocation(host, unit);
         demo.sh(host, &format!("systemctl kill --signal=KILL {unit}"));
@@ -187,8 +191,8 @@ pub fn kill_instance_under_load(
     }
     load.assert_none_failed();
     assert!(distinct_values(address, "HOST").contains(host));
-    assert_eq!(processes(), before, "no process of a gateway has come or gone");
-    assert!(mib() < at_first + 16, "from {at_first} to {} MiB", mib());
+    assert_eq!(processes(), before, "a gateway process started or exited");
+    assert!(mib() < initial_mib + 16, "from {initial_mib} to {} MiB", mib());
     sockets.retain(|socket| socket.host != host);
     sockets
 }
@@ -276,7 +280,7 @@ fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
     let running = demo.invocation("node3", "quorate-service-box");
     demo.sh("node3", "systemd-run --quiet socat TCP-LISTEN:8083,fork,reuseaddr SYSTEM:true");
     let other = format!("sha256:{}", "0".repeat(64));
-    for (sound, wrong, said) in [
+    for (valid, invalid, expected) in [
         (image.trim(), other.as_str(), msg!("note-container-image-other")),
         ("port: 8082", "port: 8083", msg!("note-preflight-port-taken", port = 8083, process = "socat*")),
         (
@@ -286,10 +290,10 @@ fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
         ),
         ("port: 8082", "port: 9346", msg!("note-service-clash", service = "site", other = "agent", what = "tcp/9346")),
     ] {
-        demo.edit(sound, wrong);
+        demo.edit(valid, invalid);
         let failed = apply().expect(1);
-        assert!((failed.stdout.clone() + &failed.stderr).says(said), "{failed:?}");
-        demo.edit(wrong, sound);
+        assert!((failed.stdout.clone() + &failed.stderr).says(expected), "{failed:?}");
+        demo.edit(invalid, valid);
     }
     assert_eq!(demo.invocation("node3", "quorate-service-box"), running);
     // A failed version does not block another service's update, and its port is rolled back with it.
@@ -321,12 +325,12 @@ fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
     demo.sh("node3", "nft delete table inet shut");
 
     if is_full_suite() {
-        from_a_registry(&demo, image.trim());
+        an_image_is_pulled_by_digest(&demo, image.trim());
     }
     unmanaged_servers(&demo);
     tls(&demo);
     if is_full_suite() {
-        names_and_owners(&demo);
+        volume_owner_and_endpoint_address_are_updated(&demo);
     }
 
     // Without published services, the gateways serve their default page again.
@@ -348,11 +352,15 @@ fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
         ),
         ""
     );
-    assert_eq!(demo.sh("node3", "cat /etc/nginx/conf.d/site.conf"), "server { listen 8082; }\n", "as it was found");
+    assert_eq!(
+        demo.sh("node3", "cat /etc/nginx/conf.d/site.conf"),
+        "server { listen 8082; }\n",
+        "the original file is restored"
+    );
 }
 
 /// A non-root container gets a writable volume, and an endpoint's new address.
-fn names_and_owners(demo: &Demo) {
+fn volume_owner_and_endpoint_address_are_updated(demo: &Demo) {
     demo.edit("[\"/srv/box:/data\"]", "[\"/srv/box2:/data\"]\n        user: \"1000\"");
     demo.edit("{ TOKEN:", "{ API: \"{{ endpoint.control }}\", TOKEN:");
     demo.run(&["apply", "--yes"]).expect(0);
@@ -364,12 +372,15 @@ fn names_and_owners(demo: &Demo) {
 }
 
 /// Runs an image by its digest, from a registry on another host.
-fn from_a_registry(demo: &Demo, id: &str) {
-    let open = "version: 0.1\\nstorage: { filesystem: { rootdirectory: /var/lib/docker-registry } }\\nhttp: { addr: \":5000\" }\\n";
-    demo.sh("node2", &format!("printf '{open}' > /etc/docker/registry/config.yml; systemctl restart docker-registry"));
+fn an_image_is_pulled_by_digest(demo: &Demo, id: &str) {
+    let config = "version: 0.1\\nstorage: { filesystem: { rootdirectory: /var/lib/docker-registry } }\\nhttp: { addr: \":5000\" }\\n";
+    demo.sh(
+        "node2",
+        &format!("printf '{config}' > /etc/docker/registry/config.yml; systemctl restart docker-registry"),
+    );
     let trusted =
         "printf '[[registry]]\\nlocation=\"node2:5000\"\\ninsecure=true\\n' > /etc/containers/registries.conf";
-    // Another layer, so that the host does not have it.
+    // A different layer, which the host has not cached.
     let push = "tar -C / -c bin/busybox etc/hostname | podman import --quiet - other > /dev/null; \
                 podman push --quiet --digestfile /tmp/digest other node2:5000/box && podman rmi other > /dev/null && cat /tmp/digest";
     let digest = demo.sh("node3", &format!("{trusted}; {push}"));
@@ -387,16 +398,16 @@ fn unmanaged_servers(demo: &Demo) {
     for host in HOSTS {
         demo.sh(host, "systemd-run --quiet --unit api socat TCP-LISTEN:16443,fork,reuseaddr SYSTEM:hostname");
     }
-    let answering = || {
+    let responding_hosts = || {
         let each = format!("for i in $(seq 9); do socat -u TCP:{}102:6443 -; done | sort -u | xargs", demo.prefix());
         demo.try_sh("node3", &each).1
     };
-    eventually("all answer", LIMIT, || answering() == "node1 node2 node3\n");
+    eventually("all answer", LIMIT, || responding_hosts() == "node1 node2 node3\n");
     demo.edit("port: 16443", "port: 16444");
     assert!(demo.run(&["plan"]).expect(1).stderr.says(msg!("note-service-check-refused")));
     demo.edit("port: 16444", "port: 16443");
     demo.sh("node1", "systemctl stop api");
-    assert_eq!(answering(), "node2 node3\n");
+    assert_eq!(responding_hosts(), "node2 node3\n");
     assert!(demo.run(&["status"]).expect(3).stdout.says(msg!("note-service-unwell", service = "api")));
     demo.sh("node1", "systemd-run --quiet --collect socat TCP-LISTEN:16443,fork,reuseaddr SYSTEM:hostname");
 }
@@ -407,9 +418,9 @@ fn tls(demo: &Demo) {
             format!("-connect {}:443 -verify_hostname platform.example.com -verify_return_error", demo.platform_vip());
         demo.sh("node1", &format!("printf 'GET / HTTP/1.0\\r\\n\\r\\n' | timeout 2 openssl s_client -ign_eof {connect} {options} 2>&1 | tr -cd '[:print:]'"))
     };
-    let authority = "-CAfile /etc/quorate/agent/ca.crt";
-    assert!(client(authority).contains("site https"), "{}", client(authority));
-    assert!(client(&format!("{authority} -alpn h2")).contains("ALPN protocol: h2"));
+    let ca_option = "-CAfile /etc/quorate/agent/ca.crt";
+    assert!(client(ca_option).contains("site https"), "{}", client(ca_option));
+    assert!(client(&format!("{ca_option} -alpn h2")).contains("ALPN protocol: h2"));
     if is_full_suite() {
         demo.install("node1", &["curl"]);
         let curl =
@@ -419,8 +430,10 @@ fn tls(demo: &Demo) {
     let purposes = demo.sh("node1", "openssl x509 -noout -purpose -in /etc/quorate/gateway/issued/gateway.crt");
     assert!(purposes.contains("SSL client : No"), "{purposes}");
 
-    let make = "for n in own other; do openssl req -x509 -newkey rsa:2048 -nodes -days 5 -subj /CN=platform.example.com -keyout $n.key -out $n.crt; done";
-    assert!(Command::new("sh").args(["-ec", make]).current_dir(demo.directory()).output().unwrap().status.success());
+    let generate = "for n in own other; do openssl req -x509 -newkey rsa:2048 -nodes -days 5 -subj /CN=platform.example.com -keyout $n.key -out $n.crt; done";
+    assert!(
+        Command::new("sh").args(["-ec", generate]).current_dir(demo.directory()).output().unwrap().status.success()
+    );
     let directory = demo.directory().display();
     demo.edit("redirect: false", &format!("certificateFile: {directory}/own.crt, keyFile: {directory}/other.key"));
     assert!(demo.run(&["apply", "--yes"]).expect(2).stderr.says(msg!("note-tls-other-key")));
@@ -428,7 +441,7 @@ fn tls(demo: &Demo) {
     let applied = demo.run(&["apply", "--yes"]).expect(0);
     assert!(
         (applied.stdout + &applied.stderr).says(msg!("note-plan-tls-names", names = "platform.example.com*")),
-        "its subject alone names it"
+        "the name is only in the certificate's subject"
     );
     assert!(client("-CAfile /etc/quorate/gateway/platform-public.pem").contains("site https"));
     assert_eq!(http_request(&format!("{}:80", demo.platform_vip()), "POST /", HOST).0, 308);

@@ -23,12 +23,12 @@ const WEB: &str = r#"  services:
         files: { /opt/web: { source: dist } }
 "#;
 
-/// The version is the list of plugins at the start, which shows whether a removed one was gone by then.
+/// Reports the plugins that exist at startup as its version, which shows whether a removed plugin was deleted first.
 const RUN: &str =
     "#!/bin/sh\nexport VERSION=\"$(ls /opt/web/plugins | xargs)\"\nexec python3 /opt/web/server.py 8080\n";
 
 #[test]
-fn a_directory_is_uploaded_updated_rolled_back_and_not_needed_afterwards() {
+fn a_source_directory_is_uploaded_rolled_back_and_copied_between_hosts() {
     let demo = Demo::deployed("e2e-upload");
     let (address, dist) = (format!("{}:80", demo.platform_vip()), demo.directory().join("dist"));
     demo.append(WEB);
@@ -65,17 +65,17 @@ fn a_directory_is_uploaded_updated_rolled_back_and_not_needed_afterwards() {
     assert!((0..4).all(|_| server_report(&address)["VERSION"] == "two"));
     assert_eq!(demo.sh("node1", "ls /opt/web | xargs"), "data foreign plugins run server.py\n");
 
-    // A version that exits, and that has lost a directory.
+    // This version exits at once and lacks a directory.
     let untouched = demo.invocation("node2", UNIT);
     write("run", b"#!/bin/sh\nexit 1 # UNSHOWN\n");
     fs::remove_dir_all(dist.join("data")).unwrap();
     let failed = demo.apply().expect(1);
-    let said = failed.stdout + &failed.stderr;
-    assert!(said.says(msg!("note-rollback-done")) && !said.contains("UNSHOWN"), "{said}");
+    let output = failed.stdout + &failed.stderr;
+    assert!(output.says(msg!("note-rollback-done")) && !output.contains("UNSHOWN"), "{output}");
     assert!(has_blob("node1") && demo.invocation("node2", UNIT) == untouched);
     load.assert_none_failed();
 
-    // Another operator has only the cluster file. The failed version is not retried, and hosts supply each other.
+    // Another operator has only the cluster file. The failed version is not retried, and hosts copy files from peers.
     fs::remove_dir_all(&dist).unwrap();
     demo.apply().expect(0);
     assert_eq!(demo.invocation("node2", UNIT), untouched);
@@ -88,7 +88,7 @@ fn a_directory_is_uploaded_updated_rolled_back_and_not_needed_afterwards() {
     demo.sh("node3", &format!("systemctl is-active {UNIT} && test ! -e /var/lib/quorate/staged-files"));
 }
 
-/// Each instance is an etcd of its own: a real gRPC server with the health service, and with HTTPS on its TLS port.
+/// Each instance is a standalone etcd: a real gRPC server with the health service, and with HTTPS on its TLS port.
 const KV: &str = r#"  services:
     - name: page
       hosts: [node1, node2]
@@ -116,7 +116,7 @@ const KV: &str = r#"  services:
 "#;
 
 #[test]
-fn grpc_and_https_reach_servers_whose_certificates_are_verified() {
+fn gateways_proxy_grpc_and_https_and_verify_backend_certificates() {
     let demo = Demo::deployed("e2e-grpc");
     let (vip, now) = (demo.platform_vip(), time::OffsetDateTime::now_utc());
     let root = pki::new_root("backends", now).unwrap();
@@ -154,12 +154,12 @@ fn grpc_and_https_reach_servers_whose_certificates_are_verified() {
     let report = demo.drill_for("5", &["--fault", "stop service/kv node2"]).expect(0).json();
     assert_eq!(report["trials"][0]["prediction"]["capabilities"][0]["expected"], "serves");
 
-    // The gRPC health service is checked without TLS, and the certificate is verified all the same.
+    // The gRPC health service is checked without TLS, and the certificate is still verified.
     demo.edit("health: { http: /health, port: 3479 }", "health: { grpc: \"\", port: 3379 }");
     issue("other.test");
     let failed = demo.apply().expect(1);
-    let said = failed.stdout + &failed.stderr;
-    assert!(said.says(msg!("note-rollback-done")), "{said}");
+    let output = failed.stdout + &failed.stderr;
+    assert!(output.says(msg!("note-rollback-done")), "{output}");
     demo.sh("node2", "journalctl -u quorate-service-kv | grep -q 'not valid for name'");
     demo.sh("node1", &format!("{plain} put key value"));
 

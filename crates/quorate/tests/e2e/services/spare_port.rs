@@ -42,7 +42,7 @@ fn listening(demo: &Demo) -> String {
 }
 
 #[test]
-fn the_only_server_is_replaced_without_a_failed_request() {
+fn a_single_instance_is_updated_on_a_spare_port_without_a_failed_request() {
     let demo = Demo::with("e2e-beside", &format!("{CLUSTER}{WEB}{}", server()), 2);
     let address = format!("{}:80", demo.platform_vip());
     demo.apply().expect(0);
@@ -64,11 +64,14 @@ fn the_only_server_is_replaced_without_a_failed_request() {
 
     demo.edit("VERSION: one", "VERSION: broken");
     let failed = demo.apply().expect(1);
-    let said = failed.stdout + &failed.stderr;
-    assert!(said.contains("cannot make sense of of [redacted]") && said.says(msg!("note-rollback-beside")), "{said}");
+    let output = failed.stdout + &failed.stderr;
+    assert!(
+        output.contains("cannot make sense of of [redacted]") && output.says(msg!("note-rollback-beside")),
+        "{output}"
+    );
     demo.edit("VERSION: broken", "VERSION: one");
     demo.apply().expect(0);
-    assert_eq!(demo.invocation("node2", UNIT), first, "neither the spare port nor a bad version has cost a restart");
+    assert_eq!(demo.invocation("node2", UNIT), first, "the spare port or the bad version caused a restart");
 
     // The run is killed midway, and the next one starts immediately.
     demo.edit("VERSION: one", "VERSION: killed");
@@ -78,13 +81,16 @@ fn the_only_server_is_replaced_without_a_failed_request() {
     killed.wait().unwrap();
     demo.edit("VERSION: killed", "VERSION: two");
     eventually("the lock is free", 2 * LIMIT, || {
-        let ended = demo.apply();
-        assert!(!ended.stdout.contains('✘') && !ended.stdout.says(msg!("note-plan-tolerance-stops")), "{ended:?}");
-        ended.code == 0
+        let applied = demo.apply();
+        assert!(
+            !applied.stdout.contains('✘') && !applied.stdout.says(msg!("note-plan-tolerance-stops")),
+            "{applied:?}"
+        );
+        applied.code == 0
     });
     assert_eq!((server_report(&address)["VERSION"].as_str(), listening(&demo).as_str()), (Some("two"), ":8080\n"));
 
-    // The state that an interrupted run leaves.
+    // An interrupted run can leave the spare instance running.
     demo.sh("node2", &format!("systemctl start {SPARE_UNIT}"));
     demo.apply().expect(0);
     load.assert_none_failed();
@@ -124,15 +130,15 @@ const BOX: &str = r#"    - name: box
 "#;
 
 #[test]
-fn the_hosts_own_docker_runs_a_container() {
-    let none = "0".repeat(64);
-    let demo = Demo::with("e2e-docker", &(CLUSTER.to_owned() + &BOX.replace("IMAGE", &none)), 2);
+fn a_container_service_runs_in_the_hosts_docker() {
+    let zero_digest = "0".repeat(64);
+    let demo = Demo::with("e2e-docker", &(CLUSTER.to_owned() + &BOX.replace("IMAGE", &zero_digest)), 2);
     let address = format!("{}:80", demo.platform_vip());
     assert!(demo.apply().expect(1).stderr.says(msg!("note-service-no-docker")));
     demo.install("node2", &["busybox-static", "tzdata"]);
     demo.start_docker("node2");
-    let made = "id=$(tar -C / -c bin/busybox | docker import - box); docker save -o /srv/box.tar box; docker rmi box >&2; echo $id";
-    demo.edit(&format!("sha256:{none}"), demo.sh("node2", made).trim());
+    let build_image = "id=$(tar -C / -c bin/busybox | docker import - box); docker save -o /srv/box.tar box; docker rmi box >&2; echo $id";
+    demo.edit(&format!("sha256:{zero_digest}"), demo.sh("node2", build_image).trim());
     demo.apply().expect(0);
     demo.assert_plan_is_empty();
     let token = demo.password("service/box/token");

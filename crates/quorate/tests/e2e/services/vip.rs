@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, HOSTS, StopSignal, eventually};
 
-/// How often the holders are sampled. Each sample queries three hosts and takes tens of milliseconds.
+/// The number of times that the holders are sampled. Each sample queries three hosts and takes tens of milliseconds.
 const SAMPLES: usize = 60;
 
 /// A restrictive firewall that admits only SSH, ICMP and established connections.
@@ -22,16 +22,16 @@ const NO_FILTER: &str = "nft delete table inet careful";
 const MOVE_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[test]
-fn a_killed_keepalived_leaves_no_address_behind() {
+fn vips_keep_one_reachable_holder_through_kills_firewalls_and_changes() {
     let mut demo = Demo::fresh("e2e-vip");
-    filtered_before_deployment(&demo);
+    a_host_is_firewalled_before_deployment(&demo);
     keepalived_killed(&demo);
-    moved_under_a_query(&demo);
-    filtered_while_it_serves(&demo);
-    filtered_everywhere(&demo);
+    the_vip_fails_over_during_a_query(&demo);
+    the_holder_is_firewalled(&demo);
+    all_hosts_are_firewalled(&demo);
     filtered_at_the_address(&demo);
     moved(&demo);
-    moved_while_a_host_was_offline(&mut demo);
+    the_vip_changes_while_a_host_is_offline(&mut demo);
 }
 
 /// A firewall blocks only the virtual IP. The host's own address responds, so the fault shows only while it is the
@@ -74,9 +74,12 @@ fn moved(demo: &Demo) {
     std::thread::sleep(Duration::from_secs(2));
     for host in HOSTS {
         demo.sh(host, "systemctl stop by-name");
-        let answers: Vec<u64> = demo.sh(host, "cat /run/by-name").lines().map(|l| l.parse().unwrap()).collect();
-        let longest = answers.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
-        println!("{host}: {} answers by name while the address moved, longest pause {longest} ms", answers.len());
+        let response_times: Vec<u64> = demo.sh(host, "cat /run/by-name").lines().map(|l| l.parse().unwrap()).collect();
+        let longest = response_times.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
+        println!(
+            "{host}: {} answers by name while the address moved, longest pause {longest} ms",
+            response_times.len()
+        );
         assert!(longest < PAUSE, "{host}: {longest} ms");
     }
     assert_eq!((demo.holders(&HOSTS, &old).len(), demo.holders(&HOSTS, &new).len()), (0, 1));
@@ -93,16 +96,16 @@ fn interrupted(demo: &Demo, (old, new): (&str, &str)) {
     let moved = || !demo.holders(&HOSTS, new).is_empty();
     let before = moved();
     let status = demo.status().expect(3).json();
-    let told = notes(&status);
-    assert!(told.iter().any(|code| code == "run-not-ended"), "{status:#}");
+    let codes = notes(&status);
+    assert!(codes.iter().any(|code| code == "run-not-ended"), "{status:#}");
     // keepalived may take the new address while `status` runs.
-    let says_moved = !told.iter().any(|code| code == "endpoint-at-former");
-    assert!([before, moved()].contains(&says_moved), "{status:#}");
+    let reports_moved = !codes.iter().any(|code| code == "endpoint-at-former");
+    assert!([before, moved()].contains(&reports_moved), "{status:#}");
     assert_eq!(demo.holders(&HOSTS, old).len(), 1);
 }
 
 /// A host that missed the change returns with the old address in its configuration, and must not claim it.
-fn moved_while_a_host_was_offline(demo: &mut Demo) {
+fn the_vip_changes_while_a_host_is_offline(demo: &mut Demo) {
     let (old, new) = (format!("{}111", demo.prefix()), format!("{}121", demo.prefix()));
     demo.lab.kill("node1").unwrap();
     demo.edit(&old, &new);
@@ -121,7 +124,7 @@ fn moved_while_a_host_was_offline(demo: &mut Demo) {
 
 /// Before the deployment, a firewall blocks the preferred holder of both addresses. Preflight reports the host and the
 /// rule that opens it.
-fn filtered_before_deployment(demo: &Demo) {
+fn a_host_is_firewalled_before_deployment(demo: &Demo) {
     demo.sh("node1", FILTER);
     let refused = demo.apply().expect(1);
     assert!(refused.stderr.says(msg!("note-preflight-firewall", by = "nftables").on("node1")), "{}", refused.stderr);
@@ -146,7 +149,7 @@ fn notes(value: &Value) -> Vec<String> {
 }
 
 /// A firewall blocks the current holder. The addresses move to a reachable host and stay there.
-fn filtered_while_it_serves(demo: &Demo) {
+fn the_holder_is_firewalled(demo: &Demo) {
     let vips = [demo.platform_vip(), demo.database_vip()];
     for vip in &vips {
         let holder = demo.holders(&HOSTS, vip)[0];
@@ -165,12 +168,12 @@ fn filtered_while_it_serves(demo: &Demo) {
         }
         demo.sh(holder, NO_FILTER);
         eventually("all is well again", Duration::from_secs(20), || demo.status().code == 0);
-        assert_eq!(vips.each_ref().map(|vip| demo.holders(&HOSTS, vip)), now, "nobody takes an address back");
+        assert_eq!(vips.each_ref().map(|vip| demo.holders(&HOSTS, vip)), now, "an address failed back");
     }
 }
 
 /// Firewalls block all hosts. The addresses stay, because no candidate is better, and `status` reports an outage.
-fn filtered_everywhere(demo: &Demo) {
+fn all_hosts_are_firewalled(demo: &Demo) {
     let vip = demo.platform_vip();
     HOSTS.iter().for_each(|host| drop(demo.sh(host, FILTER)));
     eventually("it is called lost", Duration::from_secs(10), || {
@@ -190,7 +193,7 @@ fn keepalived_killed(demo: &Demo) {
     let vips = [demo.platform_vip(), demo.database_vip()];
     for vip in &vips {
         for _ in 0..10 {
-            assert_eq!(demo.holders(&HOSTS, vip).len(), 1, "{vip} in peace");
+            assert_eq!(demo.holders(&HOSTS, vip).len(), 1, "{vip} without a fault");
         }
     }
     let vip = &vips[1];
@@ -217,7 +220,7 @@ fn keepalived_killed(demo: &Demo) {
 }
 
 /// A client that waits for a result sends nothing, so the next holder cannot reset its connection.
-fn moved_under_a_query(demo: &Demo) {
+fn the_vip_fails_over_during_a_query(demo: &Demo) {
     let vip = demo.database_vip();
     let holder = demo.holders(&HOSTS, &vip)[0];
     let mut client =
@@ -225,14 +228,14 @@ fn moved_under_a_query(demo: &Demo) {
     let writer = demo.galera_writer();
     let sql = |statement: &str| demo.sh(&writer, &format!("mariadb -NBe \"{statement}\""));
     let session = client.connection_id();
-    let asking = std::thread::spawn(move || client.query_drop("SELECT SLEEP(600)"));
+    let query = std::thread::spawn(move || client.query_drop("SELECT SLEEP(600)"));
     // Wait until TCP has acknowledged the query. Otherwise the client would retransmit it.
-    let runs = "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep' AND TIME_MS > 500";
-    eventually("the query runs", MOVE_TIMEOUT, || !sql(runs).is_empty());
+    let running_query = "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep' AND TIME_MS > 500";
+    eventually("the query runs", MOVE_TIMEOUT, || !sql(running_query).is_empty());
     demo.sh(holder, "systemctl stop keepalived");
     sql(&format!("KILL QUERY {session}"));
-    let answer = asking.join().unwrap();
-    assert!(matches!(answer, Ok(()) | Err(mysql::Error::MySqlError(_))), "{answer:?}");
+    let result = query.join().unwrap();
+    assert!(matches!(result, Ok(()) | Err(mysql::Error::MySqlError(_))), "{result:?}");
     demo.sh(holder, "systemctl start keepalived");
     demo.wait_for_recovery("the host can hold addresses again");
 }
@@ -249,11 +252,11 @@ pub fn moved_under_a_reconnecting_client(demo: &Demo) {
                 let Ok(mut client) = crate::support::writer::connect_with_timeout(&old, &password, MOVE_TIMEOUT) else {
                     continue;
                 };
-                let mut asked = Instant::now();
+                let mut sent_at = Instant::now();
                 while !done.load(Ordering::SeqCst) && client.query_drop("SELECT SLEEP(0.05)").is_ok() {
-                    asked = Instant::now();
+                    sent_at = Instant::now();
                 }
-                longest = longest.max(asked.elapsed());
+                longest = longest.max(sent_at.elapsed());
             }
             longest
         });

@@ -20,11 +20,11 @@ const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml
 
 /// Host and `ip address` line of each copy of an address, except on `lo`.
 fn copies(demo: &Demo, vip: &str) -> Vec<(&'static str, String)> {
-    let of = |host| {
+    let copies_on = |host| {
         let listed = demo.sh(host, &format!("ip -o address show to {vip}"));
         listed.lines().filter(|line| !line.contains(": lo ")).map(|line| (host, line.to_owned())).collect::<Vec<_>>()
     };
-    HOSTS.into_iter().flat_map(of).collect()
+    HOSTS.into_iter().flat_map(copies_on).collect()
 }
 
 /// Waits until there is exactly one copy, whose line has this text.
@@ -109,21 +109,21 @@ fn a_stalling_daemon_loses_its_virtual_ips() {
     let demo = Demo::deployed("e2e-stalling");
     let vip = demo.database_vip();
     for unit in ["haproxy.service", "keepalived.service"] {
-        let (sick, platform) = (sole_holder(&demo, &vip, "host0"), demo.holders(&HOSTS, &demo.platform_vip()));
-        demo.lab.stall(sick, unit, LIMIT).unwrap();
+        let (stalled, platform) = (sole_holder(&demo, &vip, "host0"), demo.holders(&HOSTS, &demo.platform_vip()));
+        demo.lab.stall(stalled, unit, LIMIT).unwrap();
         eventually("status names the unit", LIMIT, || {
             let status = demo.status();
             status.code == 3 && status.stdout.contains("stalling-yields") && status.stdout.contains(unit)
         });
-        eventually("a healthy host holds the address", LIMIT, || sole_holder(&demo, &vip, "host0") != sick);
+        eventually("a healthy host holds the address", LIMIT, || sole_holder(&demo, &vip, "host0") != stalled);
         for _ in 0..10 {
             std::thread::sleep(Duration::from_millis(500));
-            assert!(!demo.holders(&HOSTS, &vip).contains(&sick), "{unit}");
+            assert!(!demo.holders(&HOSTS, &vip).contains(&stalled), "{unit}");
         }
         if unit == "haproxy.service" {
             assert_eq!(demo.holders(&HOSTS, &demo.platform_vip()), platform, "nginx is not affected");
         }
-        demo.lab.clear_faults(sick).unwrap();
+        demo.lab.clear_faults(stalled).unwrap();
     }
     assert_eq!(
         demo.run(&["history", "--json"]).json()["events"].to_string().matches("history-stalling-unit").count(),

@@ -20,7 +20,7 @@ fn deployed(demo: Demo) -> Demo {
 }
 
 #[test]
-fn the_export_admits_only_its_clients_and_fails_over_with_their_files() {
+fn the_nfs_export_admits_only_its_clients_and_fails_over_with_their_files() {
     let mut demo = deployed(with_bricks("e2e-export", &format!("{FILE}{EXPORT}")));
     demo.assert_plan_is_empty();
     ["node3", "node4"].into_iter().for_each(|host| demo.install(host, &["libnfs-utils"]));
@@ -36,7 +36,11 @@ fn the_export_admits_only_its_clients_and_fails_over_with_their_files() {
     demo.edit("106 }", "106, clients: [control, gateway] }");
     demo.apply().expect(0);
     eventually("the new client reads", LIMIT, || demo.try_sh("node4", &read).1 == "kept\n");
-    assert_eq!(demo.invocation(holder, "quorate-service-nfs-export"), started, "nobody is disturbed for that");
+    assert_eq!(
+        demo.invocation(holder, "quorate-service-nfs-export"),
+        started,
+        "a new client must not restart the server"
+    );
 
     demo.lab.kill(holder).unwrap();
     eventually("it has moved", LIMIT, || {
@@ -71,7 +75,7 @@ with open("/mnt/log", "w") as file:
         "python3 -c \"import fcntl; fcntl.lockf(open('/mnt/log', 'a'), fcntl.LOCK_EX | fcntl.LOCK_NB)\"";
 
     #[test]
-    fn the_kernels_client_keeps_its_open_file_and_its_lock() {
+    fn the_kernel_nfs_client_keeps_its_open_file_and_lock_across_failovers() {
         let file = format!("{FILE}{}", EXPORT.replace("106 }", "106, clients: [10.88.0.15] }"));
         let vms = ["node5".to_owned()].into();
         let demo = Demo::of_options(&file, Options { vms, bare: false, ..options("e2e-export-locks", 5) });
@@ -84,22 +88,22 @@ with open("/mnt/log", "w") as file:
         demo.sh("node5", &format!("mount -t nfs -o vers=4.1,noatime {}106:/ /mnt", demo.prefix()));
         demo.lab.exec_with_stdin("node5", &["sh", "-c", "cat > /srv/writer.py"], WRITER.as_bytes()).unwrap();
         demo.sh("node5", "touch /tmp/log; systemd-run --quiet --unit writer -p StandardOutput=append:/tmp/log python3 /srv/writer.py");
-        let goes_on = |demo: &Demo| {
+        let assert_writes_continue = |demo: &Demo| {
             let written = || demo.sh("node5", "systemctl is-active --quiet writer && cat /tmp/log").lines().count();
             let before = written();
             eventually("it writes", LIMIT, || written() > before + 5);
             assert!(demo.try_sh("node5", &format!("{LOCK} 2>&1")).1.contains("BlockingIOError"));
             println!("{}", demo.sh("node5", "! dmesg | grep -i 'lost.*locks' && tail -1 /tmp/log"));
         };
-        goes_on(&demo);
+        assert_writes_continue(&demo);
 
         let [holder, _] = demo.active_and_standby("nfs-export");
         demo.run(&["node", "drain", holder]).expect(0);
-        goes_on(&demo);
+        assert_writes_continue(&demo);
         demo.run(&["node", "undrain", holder]).expect(0);
         let [holder, _] = demo.active_and_standby("nfs-export");
         demo.lab.kill(holder).unwrap();
-        goes_on(&demo);
+        assert_writes_continue(&demo);
 
         demo.sh("node5", "touch /tmp/end; while systemctl is-active --quiet writer; do sleep 1; done");
         assert_eq!(demo.sh("node3", "cat /shared/nfs/log"), demo.sh("node5", "cut -d ' ' -f 1 /tmp/log"));

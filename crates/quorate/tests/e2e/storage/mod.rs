@@ -38,7 +38,7 @@ pub const BRICK: &str = "/srv/glusterfs/brick";
 const LIMIT: Duration = Duration::from_secs(60);
 const HEALING: Duration = Duration::from_secs(120);
 /// Seconds for which writers may wait after the loss of a host. This is the only evidence that the 5 s ping-timeout
-/// applies instead of the default of 42 s. bench/storage.py holds the speed goal.
+/// applies instead of the default of 42 s. bench/storage.py checks the performance target.
 const PAUSE: f64 = 15.0;
 
 pub fn fresh(name: &str, file: &str, hosts: usize) -> Demo {
@@ -71,21 +71,22 @@ pub struct FileClients {
 
 impl FileClients {
     pub fn start(demo: &Demo, name: &str, hosts: &[&'static str]) -> Self {
-        let users = Self { directory: format!("/grdata/{name}"), hosts: hosts.iter().rev().copied().collect() };
-        demo.sh(users.hosts[0], &format!("mkdir {}", users.directory));
+        let clients = Self { directory: format!("/grdata/{name}"), hosts: hosts.iter().rev().copied().collect() };
+        demo.sh(clients.hosts[0], &format!("mkdir {}", clients.directory));
         let start = "rm -f /srv/log /srv/ending; systemd-run --quiet --collect --unit files -p StandardOutput=append:/srv/log python3 /srv/files.py";
-        for host in &users.hosts {
-            demo.sh(host, &format!("{start} write {}", users.directory));
-            eventually("the lock is taken", LIMIT, || demo.sh(users.hosts[0], "cat /srv/log").contains("locked"));
+        for host in &clients.hosts {
+            demo.sh(host, &format!("{start} write {}", clients.directory));
+            eventually("the lock is taken", LIMIT, || demo.sh(clients.hosts[0], "cat /srv/log").contains("locked"));
         }
-        users.await_writes(demo, "");
-        users
+        clients.await_writes(demo, "");
+        clients
     }
 
-    /// Waits for five more writes on every host except `but`.
-    pub fn await_writes(&self, demo: &Demo, but: &str) {
+    /// Waits for five more writes on every host other than `except`.
+    pub fn await_writes(&self, demo: &Demo, except: &str) {
         let written = |host: &str| demo.sh(host, "cat /srv/log").matches("wrote").count();
-        let before: Vec<_> = self.hosts.iter().filter(|host| **host != but).map(|host| (host, written(host))).collect();
+        let before: Vec<_> =
+            self.hosts.iter().filter(|host| **host != except).map(|host| (host, written(host))).collect();
         eventually("files are written", LIMIT, || before.iter().all(|(host, count)| written(host) >= count + 5));
     }
 
@@ -96,9 +97,9 @@ impl FileClients {
         }
         let logs: Vec<_> = self.hosts.iter().map(|host| (*host, demo.sh(host, "cat /srv/log"))).collect();
         // If a host is lost during a rename, the new name may have reached only the arbiter.
-        let own = logs.iter().filter(|(host, _)| *host == lost).flat_map(|(_, log)| log.lines());
-        let numbers =
-            own.filter_map(|line| line.strip_prefix(&format!("wrote {lost}-"))?.split(' ').next()?.parse::<u32>().ok());
+        let lost_host_lines = logs.iter().filter(|(host, _)| *host == lost).flat_map(|(_, log)| log.lines());
+        let numbers = lost_host_lines
+            .filter_map(|line| line.strip_prefix(&format!("wrote {lost}-"))?.split(' ').next()?.parse::<u32>().ok());
         let written: Vec<_> = numbers.collect();
         let unfinished = |line: &str| {
             let number =
@@ -138,14 +139,14 @@ impl Demo {
     }
 
     #[track_caller]
-    pub fn refuses(&self, said: impl Into<Expected>) {
+    pub fn refuses(&self, expected: impl Into<Expected>) {
         let refused = self.apply().expect(1);
-        assert!(refused.stderr.says(said), "{refused:?}");
+        assert!(refused.stderr.says(expected), "{refused:?}");
     }
 }
 
 #[test]
-fn flushed_data_survives_any_host_and_stale_data_is_not_served() {
+fn flushed_data_survives_the_loss_of_any_host_and_stale_data_is_not_served() {
     let mut demo = fresh("e2e-storage", FILE, ALL.len());
     demo.sh("node4", "mkdir /grdata; touch /grdata/theirs");
     demo.refuses(msg!("note-mount-hides", path = "/grdata").on("node4"));
@@ -153,7 +154,7 @@ fn flushed_data_survives_any_host_and_stale_data_is_not_served() {
     demo.edit("replicas: 2,", "replicas: 2, directory: /srv/other,");
     demo.refuses(msg!("note-brick-on-system-disk", directory = "/srv/other").on("node2"));
     demo.edit(" directory: /srv/other,", "");
-    assert_eq!(demo.try_sh("node1", "ls -d /etc/quorate /grdata").1, "", "something was begun");
+    assert_eq!(demo.try_sh("node1", "ls -d /etc/quorate /grdata").1, "", "the refused run changed the host");
     demo.apply().expect(0);
     demo.assert_plan_is_empty();
     assert_eq!(demo.sh("node4", "findmnt -no PROPAGATION /grdata").trim(), "shared", "RA16-23");
@@ -164,7 +165,7 @@ fn flushed_data_survives_any_host_and_stale_data_is_not_served() {
     a_stale_copy_is_not_served(&mut demo);
 }
 
-/// Three copies count their quorum differently from two copies with an arbiter.
+/// Three copies have a different quorum rule from two copies with an arbiter.
 #[test]
 fn three_copies_survive_the_loss_of_any_host() {
     let file = FILE.replace("[compute]", "[storage]").replace("replicas: 2, arbiters: [node3]", "replicas: 3");
@@ -193,24 +194,24 @@ fn bricks_are_lost(demo: &mut Demo, copies: [&str; 2]) {
     let faults = BRICKS.into_iter().flat_map(|host| ["kill", "cut", "pause", "fill"].map(|fault| (fault, host)));
     for (fault, host) in cases(faults, 2) {
         println!("{fault} {host}");
-        let users = FileClients::start(demo, &format!("{fault}-{host}"), &ALL);
+        let clients = FileClients::start(demo, &format!("{fault}-{host}"), &ALL);
         match fault {
             "kill" => demo.lab.kill(host).unwrap(),
             "cut" => demo.lab.cut(Cut::Host(host.to_owned())).unwrap(),
             "pause" => demo.lab.pause(host).unwrap(),
             _ => drop(demo.try_sh(host, "cd /srv/glusterfs; fallocate -l 2G full; cat /dev/zero >> full")),
         }
-        users.await_writes(demo, host);
+        clients.await_writes(demo, host);
         eventually("no further host may fail", LIMIT, || demo.storage() == (json!("degraded"), json!(0)));
-        users.await_writes(demo, host);
+        clients.await_writes(demo, host);
         match fault {
             "kill" => demo.lab.start(host).unwrap(),
             "cut" => demo.lab.heal().unwrap(),
             "pause" => demo.lab.resume(host).unwrap(),
             _ => drop(demo.sh(host, "rm /srv/glusterfs/full")),
         }
-        users.await_writes(demo, host);
-        users.stop(demo, if fault == "fill" { "" } else { host });
+        clients.await_writes(demo, host);
+        clients.stop(demo, if fault == "fill" { "" } else { host });
         demo.await_healed(copies);
     }
 }
@@ -227,16 +228,16 @@ fn a_partly_created_file_is_healed(demo: &Demo) {
 
 /// A brick has returned but is not healed yet, and a client removes directories that are empty only on some bricks.
 fn removals_that_some_bricks_refused_are_healed(demo: &Demo, mount: &str) {
-    let user = |script: &str| demo.try_sh("node4", &format!("set -e; cd {mount}; {script}")).0;
+    let on_client = |script: &str| demo.try_sh("node4", &format!("set -e; cd {mount}; {script}")).0;
     let healers = |verb: &str| BRICKS.map(|host| demo.sh(host, &format!("systemctl {verb} quorate-brick-heal")));
-    assert_eq!(user("mkdir -p a/emptied b/filled c/left/moved; echo old > a/emptied/file"), 0);
+    assert_eq!(on_client("mkdir -p a/emptied b/filled c/left/moved; echo old > a/emptied/file"), 0);
     healers("stop");
     demo.sh("node1", "systemctl stop quorate-brick");
-    assert_eq!(user("rm a/emptied/file; echo new > b/filled/file; mv c/left/moved c"), 0);
+    assert_eq!(on_client("rm a/emptied/file; echo new > b/filled/file; mv c/left/moved c"), 0);
     demo.sh("node1", "systemctl start quorate-brick");
     let connected = "grep -x 'connected = 1' .meta/graphs/active/shared-client-0/private";
-    eventually("the client has the brick again", LIMIT, || user(connected) == 0);
-    user("rmdir a/emptied b/filled c/left");
+    eventually("the client has the brick again", LIMIT, || on_client(connected) == 0);
+    on_client("rmdir a/emptied b/filled c/left");
     let names = |host: &str| demo.sh(host, &format!("cd {BRICK}; find a b c -mindepth 1 | sort | xargs"));
     assert!(names("node1").starts_with("a/emptied a/emptied/file c/left"), "{}", names("node1"));
     healers("start");
@@ -256,8 +257,8 @@ fn a_stale_copy_is_not_served(demo: &mut Demo) {
     // Stop the healers, so that healing cannot finish even on a fast machine.
     ["node2", "node3"].into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop quorate-brick-heal")));
     let upper = demo.lab.journal("node1").unwrap().ancestors().nth(3).unwrap().to_owned();
-    let wanted = upper.join("etc/systemd/system/multi-user.target.wants/quorate-brick-heal.service");
-    std::fs::remove_file(wanted).unwrap();
+    let unit_link = upper.join("etc/systemd/system/multi-user.target.wants/quorate-brick-heal.service");
+    std::fs::remove_file(unit_link).unwrap();
     demo.lab.start("node1").unwrap();
     eventually("it is known to be behind", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-brick-behind")));
     assert_eq!(demo.storage(), (json!("degraded"), json!(0)));
@@ -304,8 +305,8 @@ fn replaced_under_open_files(from_image: bool) {
     });
 
     // If another tool overwrites /etc/hosts, clients cannot resolve the bricks when they reconnect.
-    let spoil = "sed -i /brick-1/d /etc/hosts; chattr +i /etc/hosts";
-    demo.sh("node3", &format!("systemctl stop quorate-mount-watch; {spoil}; systemctl start quorate-mount-watch"));
+    let damage = "sed -i /brick-1/d /etc/hosts; chattr +i /etc/hosts";
+    demo.sh("node3", &format!("systemctl stop quorate-mount-watch; {damage}; systemctl start quorate-mount-watch"));
     eventually("the file is named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-mount-names")));
     demo.sh("node3", "chattr -i /etc/hosts");
     eventually("the bricks have names", LIMIT, || demo.try_sh("node3", "getent hosts brick-1.quorate.invalid").0 == 0);
@@ -316,7 +317,7 @@ fn replaced_under_open_files(from_image: bool) {
     let mut copies = ["node1", "node2"];
     for change in cases(["disk", "host", "authorities"], 1) {
         println!("{change}");
-        let users = FileClients::start(&demo, change, &["node1", "node3", "node4"]);
+        let clients = FileClients::start(&demo, change, &["node1", "node3", "node4"]);
         let mounted = demo.invocation("node4", "quorate-mount");
         match change {
             "disk" => {
@@ -341,8 +342,8 @@ fn replaced_under_open_files(from_image: bool) {
                 let successor = format!("node5={}15", demo.prefix());
                 let replace = ["node", "replace", "node2", &successor, "--yes", "--lost", "--keep-authorities"];
                 // No copy is removed if the successor could not serve.
-                let in_order = ["node", "replace", "node2", &successor, "--yes"];
-                for (spoil, repair, said) in [
+                let planned_replace = ["node", "replace", "node2", &successor, "--yes"];
+                for (damage, repair, expected) in [
                     (
                         "mkdir /grdata; touch /grdata/theirs",
                         "rm -r /grdata",
@@ -350,13 +351,13 @@ fn replaced_under_open_files(from_image: bool) {
                     ),
                     ("mkdir -p /srv/glusterfs/brick/theirs", "rm -r /srv/glusterfs/brick", BRICK.into()),
                 ] {
-                    demo.sh("node5", spoil);
-                    let refused = demo.run(&in_order).expect(1).stderr;
-                    assert!(refused.contains("node5") && refused.says(&said), "{refused}");
+                    demo.sh("node5", damage);
+                    let refused = demo.run(&planned_replace).expect(1).stderr;
+                    assert!(refused.contains("node5") && refused.says(&expected), "{refused}");
                     let (old, new) =
                         (format!("node2, address: {}12", demo.prefix()), successor.replace('=', ", address: "));
                     demo.edit(&old, &new);
-                    assert!(demo.run(&["apply", "--yes", "--remove-hosts"]).expect(1).stderr.says(said));
+                    assert!(demo.run(&["apply", "--yes", "--remove-hosts"]).expect(1).stderr.says(expected));
                     demo.edit(&new, &old);
                     demo.sh("node2", "systemctl is-active quorate-brick");
                     demo.sh("node5", repair);
@@ -371,17 +372,17 @@ fn replaced_under_open_files(from_image: bool) {
             }
             _ => drop(demo.run(&["secret", "rotate", "--authorities", "--yes"]).expect(0)),
         }
-        users.await_writes(&demo, "");
+        clients.await_writes(&demo, "");
         assert_eq!(demo.invocation("node4", "quorate-mount"), mounted);
         assert_eq!(demo.sh("node4", "ls /grdata/.meta/graphs | wc -l"), "2\n", "a second graph can crash the client");
         // The bricks hold the locks, so a lock is lost once all of them have restarted.
         if change == "authorities" {
-            demo.sh(users.hosts[0], "systemctl stop files; sed -i /lock.of/d /srv/log");
-            users.hosts[1..]
+            demo.sh(clients.hosts[0], "systemctl stop files; sed -i /lock.of/d /srv/log");
+            clients.hosts[1..]
                 .iter()
                 .for_each(|host| drop(demo.sh(host, "systemctl stop files; sed -i /lock/d /srv/log")));
         }
-        users.stop(&demo, "");
+        clients.stop(&demo, "");
         demo.await_healed(copies);
         demo.assert_plan_is_empty();
     }
@@ -400,7 +401,10 @@ fn replaced_under_open_files(from_image: bool) {
     demo.await_healed(copies);
     assert_eq!(demo.sh("node4", "cat /var/lib/quorate-services/notes/read"), "kept\n");
 
-    assert!(demo.run(&["destroy", "--yes", "demo"]).expect(0).stdout.contains(BRICK), "what stays is named");
+    assert!(
+        demo.run(&["destroy", "--yes", "demo"]).expect(0).stdout.contains(BRICK),
+        "destroy lists the data that it keeps"
+    );
     assert_eq!(demo.try_sh("node1", "ls -d /grdata /etc/quorate; pgrep gluster; grep brick /etc/hosts").1, "");
     demo.apply().expect(0);
     assert_eq!(demo.sh("node3", "cat /grdata/note"), "kept\n", "the files outlive their cluster");
@@ -408,18 +412,18 @@ fn replaced_under_open_files(from_image: bool) {
 
 /// Writers on both sides of a partition change the same file.
 #[test]
-fn split_brain_needs_two_copies_without_an_arbiter() {
-    for (arbiters, parts, from_image) in cases([("[node3]", false, false), ("[]", true, false), ("[]", true, true)], 1)
+fn split_brain_occurs_only_with_two_copies_and_no_arbiter() {
+    for (arbiters, splits, from_image) in cases([("[node3]", false, false), ("[]", true, false), ("[]", true, true)], 1)
     {
         let mut demo = fresh("e2e-split-brain", &FILE.replace("[node3] }", &format!("{arbiters} }}")), ALL.len());
         if from_image {
             demo.take_glusterfs_from_the_image();
         }
-        let foretold = msg!("note-glusterfs-may-split", one = "node1", other = "node2");
+        let warning = msg!("note-glusterfs-may-split", one = "node1", other = "node2");
         let mut survive = std::process::Command::new(&demo.program);
         let output = survive.args(["survive", "--lang", "en"]).arg(demo.file()).output().unwrap();
-        let said = crate::support::Ended::from(output).expect(0).stdout;
-        assert_eq!(said.says(foretold), parts, "{said}");
+        let stdout = crate::support::Ended::from(output).expect(0).stdout;
+        assert_eq!(stdout.says(warning), splits, "{stdout}");
         demo.apply().expect(0);
         demo.sh("node1", "echo before > /grdata/file; sync /grdata/file");
         let side = |hosts: &[&str]| hosts.iter().map(|host| (*host).to_owned()).collect();
@@ -430,27 +434,27 @@ fn split_brain_needs_two_copies_without_an_arbiter() {
         eventually("the other one has noticed", LIMIT, || {
             demo.try_sh("node1", "ss -Htn state established dport :24009 | wc -l").1 == "2\n"
         });
-        assert_eq!(writes("node1"), parts);
+        assert_eq!(writes("node1"), splits);
         demo.lab.heal().unwrap();
-        if parts {
-            let mut said = String::new();
+        if splits {
+            let mut stdout = String::new();
             eventually("the file is named", HEALING, || {
-                said = demo.run(&["status"]).stdout;
-                said.says(msg!("note-brick-split-brain", files = "/file"))
+                stdout = demo.run(&["status"]).stdout;
+                stdout.says(msg!("note-brick-split-brain", files = "/file"))
             });
             assert_ne!(demo.try_sh("node4", "cat /grdata/file").0, 0);
-            let repair = said.split('`').find(|part| part.contains("source-brick")).unwrap();
+            let repair = stdout.split('`').find(|part| part.contains("source-brick")).unwrap();
             demo.sh("node1", &repair.replace("FILE", "/file").replace("ADDRESS", &format!("{}11", demo.prefix())));
         }
         demo.await_healed(["node1", "node2"]);
-        assert!(demo.sh("node4", "cat /grdata/file").starts_with(if parts { "node1" } else { "node2" }));
+        assert!(demo.sh("node4", "cat /grdata/file").starts_with(if splits { "node1" } else { "node2" }));
     }
 }
 
 /// The hosts have a different C library, no package manager, and symlinks in the paths of the brick and the mount
 /// point.
 #[test]
-fn bare_hosts_mount_it_in_their_own_namespace() {
+fn bare_hosts_mount_glusterfs_in_the_host_mount_namespace() {
     let filesystems = vec!["/srv/glusterfs=2G".parse().unwrap()];
     let bare =
         Options { filesystems, bare: true, release: Release::Trixie, ..untouched("e2e-storage-bare", ALL.len()) };
@@ -462,7 +466,7 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
     demo.apply().expect(0);
     demo.assert_plan_is_empty();
     let now = mounts(&demo);
-    assert_eq!(now.replacen("/mnt/data/shared\n", "", 1), before, "nothing else has come to the host");
+    assert_eq!(now.replacen("/mnt/data/shared\n", "", 1), before, "no other mount was added");
     assert_eq!(demo.sh("node4", "findmnt -no PROPAGATION /mnt/data/shared").trim(), "shared");
 
     let export = "    export: { vip: 10.88.0.106 }\n    mounts:".replace("10.88.0.", &demo.prefix());
@@ -503,15 +507,18 @@ fn the_rainbond_examples_are_deployed_and_drilled() {
                 .replace(host.name.as_str(), &format!("node{n}"))
                 .replace(&format!("{},", host.address), &format!("10.88.0.{},", 10 + n));
         }
-        let keeper = hosts.len() + 1;
-        let demo =
-            fresh("e2e-rainbond-files", &file.replace("10.88.0.201", &format!("10.88.0.{}", 10 + keeper)), keeper);
+        let database_node = hosts.len() + 1;
+        let demo = fresh(
+            "e2e-rainbond-files",
+            &file.replace("10.88.0.201", &format!("10.88.0.{}", 10 + database_node)),
+            database_node,
+        );
         let password = demo.directory().join("password");
         std::fs::write(&password, "of-the-keeper").unwrap();
         demo.edit("PASSWORD", password.to_str().unwrap());
         let serve = "printf '[mysqld]\\nbind-address = 0.0.0.0\\nversion = 5.7.44\\n' > /etc/mysql/mariadb.conf.d/99-keeper.cnf; \
                      systemctl start mariadb; mariadb -e \"GRANT ALL ON *.* TO rainbond IDENTIFIED BY 'of-the-keeper'\"";
-        demo.sh(&format!("node{keeper}"), serve);
+        demo.sh(&format!("node{database_node}"), serve);
         demo.apply().expect(0);
         demo.assert_plan_is_empty();
 
@@ -539,8 +546,8 @@ fn the_rainbond_examples_are_deployed_and_drilled() {
             format!("kill host {a} + stop glusterfs {arbiter}"),
         ];
         let faults = cases(faults, 1);
-        let words: Vec<_> = faults.iter().flat_map(|fault| ["--fault", fault]).chain(["--expect-loss"]).collect();
-        for trial in assert_as_predicted(&demo.drill_for("20", &words), faults.len())["trials"].as_array().unwrap() {
+        let args: Vec<_> = faults.iter().flat_map(|fault| ["--fault", fault]).chain(["--expect-loss"]).collect();
+        for trial in assert_as_predicted(&demo.drill_for("20", &args), faults.len())["trials"].as_array().unwrap() {
             let seen = trial["observation"]["capabilities"].as_array().unwrap();
             assert!(seen.iter().any(|c| c["capability"] == "storage"), "{seen:?}");
         }

@@ -28,9 +28,9 @@ const CLIENTS: [&str; 2] = ["node2", "node3"];
 const NAS: &str = "node4";
 
 #[track_caller]
-fn refused(demo: &Demo, words: impl Into<Expected>) {
-    let said = demo.apply().expect(1).stderr;
-    assert!(said.says(words), "{said}");
+fn refused(demo: &Demo, expected: impl Into<Expected>) {
+    let stderr = demo.apply().expect(1).stderr;
+    assert!(stderr.says(expected), "{stderr}");
 }
 
 #[test]
@@ -39,16 +39,16 @@ fn an_unreachable_server_is_refused_for_new_and_running_clusters() {
     refused(&demo, msg!("note-export-unreachable", port = 2049));
     demo.sh("node2", "test ! -e /etc/quorate && test ! -e /grdata");
 
-    let mounted = std::fs::read(demo.file()).unwrap();
+    let file_with_mounts = std::fs::read(demo.file()).unwrap();
     demo.edit(", export: /srv/a }\n    mounts: [{ path: /grdata, roles: [compute] }]", " }");
     demo.apply().expect(0);
-    std::fs::write(demo.file(), mounted).unwrap();
+    std::fs::write(demo.file(), file_with_mounts).unwrap();
     refused(&demo, msg!("note-export-unreachable", port = 2049));
     demo.sh("node2", "test ! -e /etc/quorate/mount && test ! -e /grdata");
 }
 
 #[test]
-fn the_single_server_is_refused_on_the_system_disk() {
+fn the_single_nfs_server_is_refused_on_the_system_disk() {
     let file = FILE.replace("external: { address: 10.88.0.14, export: /srv/a }", "nfs: {}");
     let demo = Demo::with("e2e-nfs-disk", &file.replace("12, roles: [compute]", "12, roles: [storage]"), 3);
     refused(&demo, msg!("note-nfs-on-system-disk", directory = "/srv/nfs"));
@@ -74,13 +74,13 @@ mod emulated {
         eventually(what, LIMIT, || demo.status().code == 0);
     }
 
-    fn says(demo: &Demo, words: impl Into<Expected>) {
-        let words = words.into();
-        eventually(&format!("{words:?}"), LIMIT, || demo.run(&["status"]).stdout.says(&words));
+    fn says(demo: &Demo, expected: impl Into<Expected>) {
+        let expected = expected.into();
+        eventually(&format!("{expected:?}"), LIMIT, || demo.run(&["status"]).stdout.says(&expected));
     }
 
     #[test]
-    fn an_export_is_checked_mounted_and_watched_and_stops_no_host_when_it_is_gone() {
+    fn an_external_export_is_checked_and_mounted_and_its_outage_blocks_no_host() {
         let vms = [CLIENTS[0], CLIENTS[1], NAS].map(str::to_owned).into();
         // An emulated host starts with a clock that is seconds off.
         let file = format!("{FILE}  time: {{}}\n");

@@ -77,14 +77,14 @@ impl Demo {
     /// Waits until the cluster is healthy, and returns the service's active host and its standby.
     #[track_caller]
     pub fn active_and_standby(&self, service: &str) -> [&'static str; 2] {
-        let mut said = String::new();
+        let mut output = String::new();
         eventually("all is well", LIMIT, || {
             let status = self.run(&["status"]);
-            said = status.stdout;
+            output = status.stdout;
             status.code == 0
         });
         let [a, b] = SERVERS;
-        if said.says(msg!("note-once-runs-on", service = service, host = a)) { [a, b] } else { [b, a] }
+        if output.says(msg!("note-once-runs-on", service = service, host = a)) { [a, b] } else { [b, a] }
     }
 
     /// The hosts that have written since the last call, in order.
@@ -94,7 +94,7 @@ impl Demo {
 }
 
 #[test]
-fn a_singleton_moves_with_its_address_and_its_former_host_is_fenced() {
+fn a_singleton_service_fails_over_with_its_vip_and_the_old_host_is_fenced() {
     let mut demo = with_bricks("e2e-once", &format!("{FILE}{SERVICE}"));
     for host in SERVERS {
         demo.lab
@@ -154,8 +154,8 @@ fn a_singleton_moves_with_its_address_and_its_former_host_is_fenced() {
 
     if is_full_suite() {
         let faults = ["kill host node1", "kill host node2", "stop service/store node1", "stop service/store node2"];
-        let words: Vec<_> = faults.iter().flat_map(|fault| ["--fault", fault]).collect();
-        assert_as_predicted(&demo.drill_for("25", &words), faults.len());
+        let args: Vec<_> = faults.iter().flat_map(|fault| ["--fault", fault]).collect();
+        assert_as_predicted(&demo.drill_for("25", &args), faults.len());
         let all = ["node1", "node2", "node3", "node4"];
         demo.lab.kill_all(&all).unwrap();
         demo.lab.start_all(&all).unwrap();
@@ -178,11 +178,11 @@ fn a_singleton_moves_with_its_address_and_its_former_host_is_fenced() {
     let text = std::fs::read_to_string(demo.file()).unwrap();
     std::fs::write(demo.file(), text.split("  services:").next().unwrap()).unwrap();
     demo.apply().expect(0);
-    let left = format!(
+    let leftovers = format!(
         "pgrep -af '^/usr/bin/python3'; nft list tables | grep fence; ip -o address | grep {}105/",
         demo.prefix()
     );
-    assert_eq!(SERVERS.map(|host| demo.try_sh(host, &left).1), ["", ""]);
+    assert_eq!(SERVERS.map(|host| demo.try_sh(host, &leftovers).1), ["", ""]);
 }
 
 /// Like an image store, the container moves when its health check fails, its host shuts down or its host is lost.

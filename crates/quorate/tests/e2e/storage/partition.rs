@@ -11,11 +11,11 @@ use crate::support::{Demo, eventually};
 const RUN: &str = "systemd-run --quiet --collect";
 
 #[test]
-fn an_interrupted_operation_leaves_its_file_or_directory_usable() {
+fn a_partition_during_a_write_or_rename_leaves_the_file_usable() {
     let mut demo = fresh("e2e-storage-partition", FILE, ALL.len());
     demo.apply().expect(0);
 
-    // An open stream keeps its lock, so the first cut meets a write and not a lock request.
+    // An open stream keeps its lock, so the first cut interrupts a write and not a lock request.
     demo.sh("node1", &format!("{RUN} dd if=/dev/zero of=/grdata/log bs=512 count=1000000 oflag=sync"));
     eventually("the stream has begun", LIMIT, || demo.try_sh("node2", &format!("test -s {BRICK}/log")).0 == 0);
     demo.lab.cut(Cut::Between(vec!["node1".into()], vec!["node2".into()])).unwrap();

@@ -53,7 +53,7 @@ impl Demo {
         assert!(fetched.status.success(), "{}", String::from_utf8_lossy(&fetched.stderr));
         let install =
             "cd $(mktemp -d) && tar -x && DEBIAN_FRONTEND=noninteractive dpkg --force-unsafe-io --install ./*.deb";
-        let done = self.lab.exec_with_stdin(host, &["sh", "-c", install], &fetched.stdout).unwrap();
-        assert_eq!(done.code, 0, "{host}: {}{}", done.stdout, done.stderr);
+        let output = self.lab.exec_with_stdin(host, &["sh", "-c", install], &fetched.stdout).unwrap();
+        assert_eq!(output.code, 0, "{host}: {}{}", output.stdout, output.stderr);
     }
 }

@@ -21,9 +21,9 @@ impl Drop for Demo {
         if !std::thread::panicking() {
             return;
         }
-        let to = Path::new(env!("CARGO_TARGET_TMPDIR")).join(self.lab.name());
-        match self.keep_journals(&to) {
-            Ok(()) => eprintln!("the hosts' journals are in {}", to.display()),
+        let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join(self.lab.name());
+        match self.keep_journals(&directory) {
+            Ok(()) => eprintln!("the hosts' journals are in {}", directory.display()),
             Err(error) => eprintln!("the hosts' journals were not kept: {error}"),
         }
     }
@@ -32,37 +32,37 @@ impl Drop for Demo {
 impl Demo {
     /// Runs a command. If `apply` hangs, fails the test with its output and the hosts' pending jobs. The test runner's
     /// own timeout would show neither.
-    pub fn run_to_completion(&self, words: &[&str]) -> Ended {
-        let child = self.spawn(words);
-        if words[0] != "apply" {
+    pub fn run_to_completion(&self, args: &[&str]) -> Ended {
+        let child = self.spawn(args);
+        if args[0] != "apply" {
             return child.wait_with_output().unwrap().into();
         }
-        let (pid, (done, ended)) = (child.id().to_string(), mpsc::channel());
-        std::thread::spawn(move || done.send(child.wait_with_output()));
+        let (pid, (sender, receiver)) = (child.id().to_string(), mpsc::channel());
+        std::thread::spawn(move || sender.send(child.wait_with_output()));
         let limit = APPLY_LIMIT.max(APPLY_LIMIT_PER_HOST * u32::try_from(self.lab.hosts().len()).unwrap());
-        if let Ok(output) = ended.recv_timeout(limit) {
+        if let Ok(output) = receiver.recv_timeout(limit) {
             return output.unwrap().into();
         }
         Command::new("kill").args(["-KILL", &pid]).status().unwrap();
-        let said: Ended = ended.recv().unwrap().unwrap().into();
+        let killed: Ended = receiver.recv().unwrap().unwrap().into();
         for host in self.lab.hosts() {
-            let doing = self.lab.exec(&host.name, &["sh", "-c", PENDING_JOBS]).map(|output| output.stdout);
-            eprintln!("{}:\n{}", host.name, doing.unwrap_or_else(|error| error.to_string()));
+            let pending_jobs = self.lab.exec(&host.name, &["sh", "-c", PENDING_JOBS]).map(|output| output.stdout);
+            eprintln!("{}:\n{}", host.name, pending_jobs.unwrap_or_else(|error| error.to_string()));
         }
-        panic!("`{}` did not end within {limit:?}:\n{}{}", words.join(" "), said.stdout, said.stderr);
+        panic!("`{}` did not end within {limit:?}:\n{}{}", args.join(" "), killed.stdout, killed.stderr);
     }
 
-    fn keep_journals(&self, to: &Path) -> Result<(), Box<dyn std::error::Error>> {
-        fs::create_dir_all(to)?;
-        fs::write(to.join("last-command.log"), &*self.last.lock().unwrap_or_else(PoisonError::into_inner))?;
+    fn keep_journals(&self, directory: &Path) -> Result<(), Box<dyn std::error::Error>> {
+        fs::create_dir_all(directory)?;
+        fs::write(directory.join("last-command.log"), &*self.last.lock().unwrap_or_else(PoisonError::into_inner))?;
         for host in self.lab.hosts() {
             Command::new("journalctl")
                 .args(["--output=short-precise", "--directory"])
                 .arg(self.lab.journal(&host.name)?)
-                .stdout(File::create(to.join(format!("{}.log", host.name)))?)
+                .stdout(File::create(directory.join(format!("{}.log", host.name)))?)
                 .status()?;
             // The journal of an emulated host is inside its disk image, so its console is the only record.
-            fs::copy(self.lab.console(&host.name)?, to.join(format!("{}-console.log", host.name)))?;
+            fs::copy(self.lab.console(&host.name)?, directory.join(format!("{}-console.log", host.name)))?;
         }
         Ok(())
     }

@@ -18,16 +18,16 @@ impl Demo {
         let fetched = fetch.output().expect("micromamba is installed");
         assert!(fetched.status.success(), "{}", String::from_utf8_lossy(&fetched.stderr));
         for name in ["kubeadm", "kubelet"] {
-            let put = format!("cat > /usr/local/bin/{name} && chmod +x /usr/local/bin/{name}");
+            let install = format!("cat > /usr/local/bin/{name} && chmod +x /usr/local/bin/{name}");
             let program = std::fs::read(programs.join("bin").join(name)).unwrap();
-            assert_eq!(self.lab.exec_with_stdin(host, &["sh", "-c", &put], &program).unwrap().code, 0);
+            assert_eq!(self.lab.exec_with_stdin(host, &["sh", "-c", &install], &program).unwrap().code, 0);
         }
         self.install(host, &["containerd"]);
         self.sh(host, "systemctl start containerd");
 
         let checked = self.run(&["check", "--hosts"]).expect(0);
-        let said = checked.stdout + &checked.stderr;
-        self.sh(host, said.lines().find(|line| line.contains("ip_forward = 1")).expect(&said));
+        let output = checked.stdout + &checked.stderr;
+        self.sh(host, output.lines().find(|line| line.contains("ip_forward = 1")).expect(&output));
         let config = format!(
             "apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nnodeRegistration: {{ imagePullPolicy: Never }}\n\
              localAPIEndpoint: {{ advertiseAddress: {} }}\n---\napiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\n\
@@ -36,8 +36,8 @@ impl Demo {
             self.platform_vip()
         );
         self.sh(host, &format!("echo '{config}' > /root/kubeadm.yaml"));
-        let (code, said) = self.try_sh(host, "kubeadm init phase preflight --config /root/kubeadm.yaml 2>&1");
-        assert!(code == 0 && said.contains("[preflight] Running pre-flight checks"), "{said}");
-        println!("{said}");
+        let (code, output) = self.try_sh(host, "kubeadm init phase preflight --config /root/kubeadm.yaml 2>&1");
+        assert!(code == 0 && output.contains("[preflight] Running pre-flight checks"), "{output}");
+        println!("{output}");
     }
 }

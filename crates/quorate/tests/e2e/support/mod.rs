@@ -33,7 +33,7 @@ use crate::messages::{Says, msg};
 /// The hosts of a default lab.
 pub const HOSTS: [&str; 3] = ["node1", "node2", "node3"];
 
-/// A script that puts the engines' programs on the `PATH`.
+/// A script that puts the engines' binaries on the `PATH`.
 pub const CALLABLE: &str = "for p in etcdctl mariadb mariadb-admin mariadb-binlog mariadb-dump mariadbd; do \
                         ln -sf /opt/quorate/bin/$p /usr/local/bin/$p; done";
 
@@ -213,16 +213,16 @@ impl Demo {
     }
 
     /// Builds a command with these arguments and the cluster file.
-    pub fn command(&self, words: &[&str]) -> Command {
-        self.command_on(&self.file(), words)
+    pub fn command(&self, args: &[&str]) -> Command {
+        self.command_on(&self.file(), args)
     }
 
     /// Builds a command with these arguments and another cluster file.
-    pub fn command_on(&self, file: &Path, words: &[&str]) -> Command {
-        self.commands.lock().unwrap().push(words.join(" "));
+    pub fn command_on(&self, file: &Path, args: &[&str]) -> Command {
+        self.commands.lock().unwrap().push(args.join(" "));
         let mut command = Command::new(&self.program);
         command
-            .args(words)
+            .args(args)
             .arg(file)
             .arg("--accept-new-host-keys")
             .env("HOME", self.directory())
@@ -237,21 +237,22 @@ impl Demo {
 
     /// Runs a command. If `status` reports a healthy cluster, also asserts that clients are served.
     #[track_caller]
-    pub fn run(&self, words: &[&str]) -> Ended {
-        let line = words.join(" ");
-        let ended: Ended = timed(&line, || self.run_to_completion(words));
+    pub fn run(&self, args: &[&str]) -> Ended {
+        let line = args.join(" ");
+        let ended: Ended = timed(&line, || self.run_to_completion(args));
         *self.last.lock().unwrap() = format!("quorate {line}: exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
-        if words[0] == "status" && ended.code == 0 {
+        if args[0] == "status" && ended.code == 0 {
             // `status` evaluates the file that was applied last. Upgrade tests also run earlier releases, which have
             // their own wording.
-            let differs = ended.stderr.says(msg!("note-file-differs").or("not the one that was applied last".into()));
-            self.assert_served(&if differs { self.applied() } else { self.cluster() }, &ended);
+            let file_differs =
+                ended.stderr.says(msg!("note-file-differs").or("not the one that was applied last".into()));
+            self.assert_served(&if file_differs { self.applied() } else { self.cluster() }, &ended);
         }
         ended
     }
 
-    pub fn spawn(&self, words: &[&str]) -> Child {
-        self.command(words).spawn().unwrap()
+    pub fn spawn(&self, args: &[&str]) -> Child {
+        self.command(args).spawn().unwrap()
     }
 
     /// Runs `apply`. If it succeeds, also asserts that clients are served.
@@ -274,23 +275,23 @@ impl Demo {
     }
 
     fn applied(&self) -> model::Cluster {
-        let kept = |host: &str| self.lab.exec(host, &["cat", "/var/lib/quorate/state.json"]).ok();
+        let state_file = |host: &str| self.lab.exec(host, &["cat", "/var/lib/quorate/state.json"]).ok();
         let states = self
             .lab
             .hosts()
             .iter()
-            .filter_map(|host| kept(&host.name))
-            .filter_map(|kept| serde_json::from_str(&kept.stdout).ok());
+            .filter_map(|host| state_file(&host.name))
+            .filter_map(|state_file| serde_json::from_str(&state_file.stdout).ok());
         let newest: wire::ClusterState = states.max_by_key(|state: &wire::ClusterState| state.generation).unwrap();
         model::parse(&newest.file).unwrap()
     }
 
     #[track_caller]
     fn assert_served(&self, cluster: &model::Cluster, ended: &Ended) {
-        let silent = self.unresponsive_endpoints(cluster);
+        let unresponsive = self.unresponsive_endpoints(cluster);
         assert!(
-            silent.is_empty(),
-            "called healthy, and no answer from {silent:?}:
+            unresponsive.is_empty(),
+            "called healthy, and no answer from {unresponsive:?}:
 {}",
             ended.stdout
         );
@@ -311,14 +312,15 @@ impl Demo {
         let members = cluster.etcd_members();
         let etcd = (!members.is_empty() && !members.iter().any(reads)).then(|| "etcd".to_owned());
         // Only the test knows whether the platform is installed yet.
-        let ours = cluster.endpoints.iter().filter(|endpoint| endpoint.ports_by == model::Owner::Quorate);
-        let places = ours.filter_map(|endpoint| match &endpoint.kind {
+        let managed = cluster.endpoints.iter().filter(|endpoint| endpoint.ports_by == model::Owner::Quorate);
+        let addresses = managed.filter_map(|endpoint| match &endpoint.kind {
             model::EndpointKind::Vip(vip) => Some((endpoint, vip.address)),
             model::EndpointKind::Host { host } => Some((endpoint, cluster.host(host)?.address)),
             _ => None,
         });
-        let ports = places.flat_map(|(endpoint, address)| endpoint.ports.iter().map(move |p| (endpoint, address, *p)));
-        let silent = ports.filter(|(endpoint, address, port)| {
+        let ports =
+            addresses.flat_map(|(endpoint, address)| endpoint.ports.iter().map(move |p| (endpoint, address, *p)));
+        let unresponsive = ports.filter(|(endpoint, address, port)| {
             let database = endpoint.name.starts_with(model::DATABASE);
             let tcp = |r: &model::Route| r.endpoint == endpoint.name && r.protocol == model::Protocol::Tcp;
             let tls = endpoint.tls.as_ref().is_some_and(|tls| tls.redirect || tls.ports.contains(port));
@@ -329,7 +331,10 @@ impl Demo {
             }
             !answers((*address, *port).into(), database)
         });
-        silent.map(|(endpoint, address, port)| format!("{} at {address}:{port}", endpoint.name)).chain(etcd).collect()
+        unresponsive
+            .map(|(endpoint, address, port)| format!("{} at {address}:{port}", endpoint.name))
+            .chain(etcd)
+            .collect()
     }
 
     /// Runs a shell script as root on a host, from outside Quorate.
@@ -352,24 +357,24 @@ impl Demo {
         (output.code, output.stdout)
     }
 
-    /// Which hosts hold an address.
+    /// The hosts that hold an address.
     pub fn holders(&self, hosts: &[&'static str], address: &str) -> Vec<&'static str> {
         hosts.iter().copied().filter(|h| self.sh(h, "ip -4 -o address").contains(&format!(" {address}/"))).collect()
     }
 
     /// `wsrep_cluster_state_uuid` and `wsrep_cluster_size` of a host's server.
     pub fn galera(&self, host: &str) -> (String, String) {
-        let ask = |name: &str| {
+        let query = |name: &str| {
             let (_, out) = self.try_sh(host, &format!("mariadb -NBe \"show status like '{name}'\" | cut -f2"));
             out.trim().to_owned()
         };
-        (ask("wsrep_cluster_state_uuid"), ask("wsrep_cluster_size"))
+        (query("wsrep_cluster_state_uuid"), query("wsrep_cluster_size"))
     }
 
     /// Runs `etcdctl` against a host's local etcd member.
     #[track_caller]
-    pub fn etcdctl(&self, host: &str, words: &str) -> String {
-        self.sh(host, &format!("{ETCDCTL} {words}"))
+    pub fn etcdctl(&self, host: &str, args: &str) -> String {
+        self.sh(host, &format!("{ETCDCTL} {args}"))
     }
 
     /// Asserts that the engines report one Galera cluster and one etcd cluster, each with three members.
@@ -401,8 +406,8 @@ impl Demo {
     /// The journal directory of the run with this process ID. Runs are named after their start time and process ID.
     pub fn run_directory(&self, pid: u32) -> Option<PathBuf> {
         let runs = self.state().join("quorate/demo/runs");
-        let ours = |path: &PathBuf| path.to_string_lossy().ends_with(&format!("-{pid}"));
-        std::fs::read_dir(runs).ok()?.flatten().map(|e| e.path()).find(ours)
+        let is_this_run = |path: &PathBuf| path.to_string_lossy().ends_with(&format!("-{pid}"));
+        std::fs::read_dir(runs).ok()?.flatten().map(|e| e.path()).find(is_this_run)
     }
 
     /// Whether the operator's journal of this run has a step's intent but no result.
@@ -421,7 +426,7 @@ impl Demo {
         {
             last.insert(entry["step"].to_string(), entry["outcome"] == "intent");
         }
-        last.values().filter(|under_way| **under_way).count()
+        last.values().filter(|pending| **pending).count()
     }
 
     /// Whether a host's journal of this run has a step's intent but no result.
@@ -472,18 +477,18 @@ impl Drop for StopSignal {
 
 /// Whether the address sends a database handshake or, unless `database` is set, an HTTP 200 response.
 fn answers(address: std::net::SocketAddr, database: bool) -> bool {
-    let ask = || -> std::io::Result<Vec<u8>> {
+    let request = || -> std::io::Result<Vec<u8>> {
         let mut stream = TcpStream::connect_timeout(&address, Duration::from_secs(2))?;
         stream.set_read_timeout(Some(Duration::from_secs(2)))?;
         if !database {
             stream.write_all(b"GET / HTTP/1.0\r\nHost: platform.example.com\r\n\r\n")?;
         }
-        let mut answer = vec![0; 12];
-        stream.read_exact(&mut answer)?;
-        Ok(answer)
+        let mut response = vec![0; 12];
+        stream.read_exact(&mut response)?;
+        Ok(response)
     };
     // The fifth byte of the handshake is the protocol version.
-    ask().is_ok_and(|a| if database { a[4] == 10 } else { a == b"HTTP/1.1 200" })
+    request().is_ok_and(|a| if database { a[4] == 10 } else { a == b"HTTP/1.1 200" })
 }
 
 /// Whether a step's last journal entry is its intent.
@@ -492,30 +497,30 @@ fn is_pending(journal: &str, step: &str) -> bool {
     entries.rfind(|e| e["step"] == step).is_some_and(|e| e["outcome"] == "intent")
 }
 
-/// Polls until `holds` is true. On timeout, panics with `what`.
+/// Polls until `condition` is true. On timeout, panics with `description`.
 #[track_caller]
-pub fn eventually(what: &str, limit: Duration, mut holds: impl FnMut() -> bool) {
+pub fn eventually(description: &str, limit: Duration, mut condition: impl FnMut() -> bool) {
     let begun = Instant::now();
-    let mut asked = begun;
-    while !holds() {
-        assert!(begun.elapsed() < limit, "not within {limit:?}: {what}");
+    let mut polled_at = begun;
+    while !condition() {
+        assert!(begun.elapsed() < limit, "not within {limit:?}: {description}");
         // Polling `status` without a pause would take one of the two processors away from the hosts.
-        std::thread::sleep(asked.elapsed().clamp(Duration::from_millis(100), Duration::from_secs(1)));
-        asked = Instant::now();
+        std::thread::sleep(polled_at.elapsed().clamp(Duration::from_millis(100), Duration::from_secs(1)));
+        polled_at = Instant::now();
     }
-    print_if_slow(what, begun);
+    print_if_slow(description, begun);
 }
 
-/// Prints the duration of `act` if it exceeds 500 ms. The test runner keeps the output in its report.
-pub fn timed<T>(what: &str, act: impl FnOnce() -> T) -> T {
+/// Prints the duration of `action` if it exceeds 500 ms. The test runner keeps the output in its report.
+pub fn timed<T>(description: &str, action: impl FnOnce() -> T) -> T {
     let begun = Instant::now();
-    let result = act();
-    print_if_slow(what, begun);
+    let result = action();
+    print_if_slow(description, begun);
     result
 }
 
-fn print_if_slow(what: &str, begun: Instant) {
+fn print_if_slow(description: &str, begun: Instant) {
     if begun.elapsed() > Duration::from_millis(500) {
-        println!("{:6.1} s  {what}", begun.elapsed().as_secs_f64());
+        println!("{:6.1} s  {description}", begun.elapsed().as_secs_f64());
     }
 }

@@ -32,8 +32,9 @@ impl Neighbour {
     /// Asserts that after a restart the server has its data and none of the cluster's settings.
     #[track_caller]
     pub fn assert_unchanged(&self, demo: &Demo) {
-        let ask = "mariadb --no-defaults --socket=/srv/shop/socket -NBe 'SELECT @@port, @@extra_port, @@datadir' shop";
-        assert_eq!(demo.sh(self.0, &format!("systemctl restart {UNIT} && {ask}")), "3310\t0\t/srv/shop/\n");
+        let query =
+            "mariadb --no-defaults --socket=/srv/shop/socket -NBe 'SELECT @@port, @@extra_port, @@datadir' shop";
+        assert_eq!(demo.sh(self.0, &format!("systemctl restart {UNIT} && {query}")), "3310\t0\t/srv/shop/\n");
     }
 
     pub fn remove(self, demo: &Demo) {

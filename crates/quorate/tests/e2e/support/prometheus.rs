@@ -14,9 +14,9 @@ const HOLD: &str = "2s";
 const LIMIT: Duration = Duration::from_secs(90);
 
 /// Runs a command that only reads the cluster file.
-pub fn printed(demo: &Demo, words: &[&str]) -> Ended {
+pub fn printed(demo: &Demo, args: &[&str]) -> Ended {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
-    Ended::from(command.args(words).arg(demo.file()).args(["--lang", "en"]).output().unwrap()).expect(0)
+    Ended::from(command.args(args).arg(demo.file()).args(["--lang", "en"]).output().unwrap()).expect(0)
 }
 
 pub struct Prometheus {
@@ -90,17 +90,16 @@ impl Prometheus {
 
     pub fn series(&self, query: &str) -> Option<Vec<Value>> {
         let client = ureq::Agent::from(ureq::Agent::config_builder().proxy(None).build());
-        let mut answer =
+        let mut response =
             client.get(format!("http://{}/api/v1/query", self.address)).query("query", query).call().ok()?;
-        let answer: Value = serde_json::from_str(&answer.body_mut().read_to_string().ok()?).ok()?;
-        answer["data"]["result"].as_array().cloned()
+        let response: Value = serde_json::from_str(&response.body_mut().read_to_string().ok()?).ok()?;
+        response["data"]["result"].as_array().cloned()
     }
 
-    /// Waits until exactly `expected` fire among the alerts that match the pattern `of`. Both omit the `Quorate`
-    /// prefix.
+    /// Waits until exactly `expected` fire among the alerts that match `pattern`. Both omit the `Quorate` prefix.
     #[track_caller]
-    pub fn fires(&self, of: &str, expected: &[&str]) {
-        let (query, mut last) = (format!("ALERTS{{alertstate='firing',alertname=~'Quorate({of})'}}"), None);
+    pub fn fires(&self, pattern: &str, expected: &[&str]) {
+        let (query, mut last) = (format!("ALERTS{{alertstate='firing',alertname=~'Quorate({pattern})'}}"), None);
         let mut expected: Vec<_> = expected.iter().map(|name| format!("Quorate{name}")).collect();
         expected.sort();
         eventually(&format!("the alerts are {expected:?}"), LIMIT, || {

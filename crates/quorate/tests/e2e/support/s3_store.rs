@@ -95,14 +95,14 @@ impl Drop for Store {
 
 /// The virtual environment in the lab's cache. It is created in place, because its scripts contain absolute paths.
 fn installed() -> PathBuf {
-    let place = Site::from_env().cache.join(PACKAGES[0]);
-    if !place.join("complete").exists() {
-        std::fs::create_dir_all(&place).unwrap();
-        run(Command::new("python3").args(["-m", "venv", "--clear"]).arg(&place));
-        run(Command::new(place.join("bin/pip")).args(["install", "--quiet"]).args(PACKAGES));
-        std::fs::write(place.join("complete"), "").unwrap();
+    let venv = Site::from_env().cache.join(PACKAGES[0]);
+    if !venv.join("complete").exists() {
+        std::fs::create_dir_all(&venv).unwrap();
+        run(Command::new("python3").args(["-m", "venv", "--clear"]).arg(&venv));
+        run(Command::new(venv.join("bin/pip")).args(["install", "--quiet"]).args(PACKAGES));
+        std::fs::write(venv.join("complete"), "").unwrap();
     }
-    place
+    venv
 }
 
 /// Creates a CA, and a server certificate for the address.
@@ -113,7 +113,7 @@ fn create_certificates(directory: &Path, address: Ipv4Addr) {
     )
     .unwrap();
     let key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
-    let openssl = |words: &[&str]| run(Command::new("openssl").args(words).current_dir(directory));
+    let openssl = |args: &[&str]| run(Command::new("openssl").args(args).current_dir(directory));
     let root = ["req", "-x509", "-subj", "/CN=store authority", "-days", "2", "-keyout", "ca.key", "-out", "ca.crt"];
     openssl(&[&root[..], &key].concat());
     let request = ["req", "-subj", "/CN=store", "-keyout", "store.key", "-out", "store.csr"];

@@ -25,20 +25,22 @@ impl Demo {
     /// A healthy cluster deployed from this file. Its hosts may have been power-cycled since.
     pub fn deployed_as(name: &str, example: &str, hosts: usize) -> Self {
         let site = Site::from_env();
-        let program = site.saved().join(build_id());
-        let kind = program.join(digest(&(example, hosts, on_bare_hosts())));
+        let build_directory = site.saved().join(build_id());
+        let cluster_directory = build_directory.join(digest(&(example, hosts, on_bare_hosts())));
         loop {
-            if let Some(demo) = saved(&kind).iter().find_map(|place| boot_snapshot(name, example, place)) {
+            if let Some(demo) =
+                saved(&cluster_directory).iter().find_map(|snapshot| boot_snapshot(name, example, snapshot))
+            {
                 return demo;
             }
-            remove_older(&site, &program);
+            remove_older(&site, &build_directory);
             let lab = timed("lab up", || LabGuard::up(options(name, hosts))).unwrap();
-            let place = kind.join(lab.subnet().network().to_string());
+            let snapshot = cluster_directory.join(lab.subnet().network().to_string());
             // Another test may have saved a snapshot and released this network since the check above.
-            if place.join(OPERATOR).exists() {
+            if snapshot.join(OPERATOR).exists() {
                 continue;
             }
-            return deploy_and_save(lab, example, &place);
+            return deploy_and_save(lab, example, &snapshot);
         }
     }
 
@@ -49,55 +51,55 @@ impl Demo {
 }
 
 /// The complete snapshots in a directory.
-fn saved(kind: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(kind).into_iter().flatten().flatten();
-    entries.map(|e| e.path()).filter(|place| place.join(OPERATOR).exists()).collect()
+fn saved(cluster_directory: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(cluster_directory).into_iter().flatten().flatten();
+    entries.map(|e| e.path()).filter(|snapshot| snapshot.join(OPERATOR).exists()).collect()
 }
 
 /// Boots a lab from this snapshot, unless another test is using its network.
-fn boot_snapshot(name: &str, example: &str, place: &Path) -> Option<Demo> {
-    let options = Options { hosts: Hosts::Saved(place.to_owned()), volatile: true, ..Options::new(name, 0) };
+fn boot_snapshot(name: &str, example: &str, snapshot: &Path) -> Option<Demo> {
+    let options = Options { hosts: Hosts::Saved(snapshot.to_owned()), volatile: true, ..Options::new(name, 0) };
     let lab = match timed("lab up, saved", || LabGuard::up(options)) {
         Err(Error::SubnetTaken { .. }) => return None,
         other => other.unwrap(),
     };
-    let demo = Demo::on_lab(lab, example, &key_file(place));
-    copy(&place.join(OPERATOR), &demo.state());
+    let demo = Demo::on_lab(lab, example, &key_file(snapshot));
+    copy(&snapshot.join(OPERATOR), &demo.state());
     Some(demo.once_healthy())
 }
 
-fn deploy_and_save(lab: LabGuard, example: &str, place: &Path) -> Demo {
+fn deploy_and_save(lab: LabGuard, example: &str, snapshot: &Path) -> Demo {
     // Leftovers of a killed test.
-    if place.exists() {
-        fs::remove_dir_all(place).unwrap();
+    if snapshot.exists() {
+        fs::remove_dir_all(snapshot).unwrap();
     }
-    fs::create_dir_all(place).unwrap();
+    fs::create_dir_all(snapshot).unwrap();
     // The cluster file contains the key's path, and must be identical in all tests.
-    fs::copy(lab.key_file(), key_file(place)).unwrap();
-    let mut demo = Demo::on_lab(lab, example, &key_file(place));
+    fs::copy(lab.key_file(), key_file(snapshot)).unwrap();
+    let mut demo = Demo::on_lab(lab, example, &key_file(snapshot));
     demo.apply().expect(0);
-    timed("lab save", || demo.lab.save(place)).unwrap();
+    timed("lab save", || demo.lab.save(snapshot)).unwrap();
     // This rename marks the snapshot as complete, so it is last and atomic.
-    let unfinished = place.join("unfinished");
+    let unfinished = snapshot.join("unfinished");
     copy(&demo.state(), &unfinished);
-    fs::rename(unfinished, place.join(OPERATOR)).unwrap();
+    fs::rename(unfinished, snapshot.join(OPERATOR)).unwrap();
     demo.once_healthy()
 }
 
 /// Removes the snapshots of other builds, unless a lab uses them.
-fn remove_older(site: &Site, ours: &Path) {
+fn remove_older(site: &Site, current: &Path) {
     let labs = site.lab_names().into_iter().filter_map(|name| State::load(site, &name).ok());
     let used: Vec<PathBuf> = labs.flat_map(|state| [state.saved, state.layer]).flatten().collect();
     let builds = fs::read_dir(site.saved()).into_iter().flatten().flatten().map(|e| e.path());
-    for build in builds.filter(|b| b != ours && !used.iter().any(|u| u.starts_with(b))) {
+    for build in builds.filter(|b| b != current && !used.iter().any(|u| u.starts_with(b))) {
         // Another test may be removing it too.
         let _ = fs::remove_dir_all(build);
     }
 }
 
 /// Returns a file or directory that all tests of this build share. The first caller creates it at the path passed to
-/// `make`, and the others wait.
-pub fn made_once(name: &str, make: impl FnOnce(&Path)) -> PathBuf {
+/// `create`, and the others wait.
+pub fn made_once(name: &str, create: impl FnOnce(&Path)) -> PathBuf {
     let directory = Site::from_env().saved().join(build_id());
     fs::create_dir_all(&directory).unwrap();
     let path = directory.join(name);
@@ -105,7 +107,7 @@ pub fn made_once(name: &str, make: impl FnOnce(&Path)) -> PathBuf {
     lock.lock().unwrap();
     if !path.exists() {
         let work = tempfile::tempdir_in(&directory).unwrap();
-        make(&work.path().join(name));
+        create(&work.path().join(name));
         fs::rename(work.path().join(name), &path).unwrap();
     }
     path
@@ -134,9 +136,9 @@ fn build_id() -> String {
     digest(&(program.mtime(), program.mtime_nsec(), program.len()))
 }
 
-fn digest(of: &impl Hash) -> String {
+fn digest(value: &impl Hash) -> String {
     let mut hasher = DefaultHasher::new();
-    of.hash(&mut hasher);
+    value.hash(&mut hasher);
     format!("{:016x}", hasher.finish())
 }
 

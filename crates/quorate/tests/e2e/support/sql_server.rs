@@ -104,7 +104,7 @@ impl SqlServer {
         Target { socket: self.socket(), host: "node1".to_owned() }
     }
 
-    /// One of the engine's programs, which reads no option file.
+    /// A command for one of the engine's binaries that reads no option file.
     pub fn program(&self, name: &str) -> Command {
         let mut command = if self.engine == Engine::MariaDb {
             let libraries = self.prefix.join("lib/x86_64-linux-gnu");
@@ -163,7 +163,7 @@ impl SqlServer {
         }
     }
 
-    /// A login over the socket.
+    /// Connection options for the Unix socket.
     pub fn login(&self, user: &str, password: Option<&str>) -> Opts {
         let options = OptsBuilder::new().socket(Some(self.socket())).user(Some(user)).pass(password);
         options.init(vec!["SET NAMES utf8mb4, time_zone = '+00:00'"]).into()

@@ -22,10 +22,10 @@ fn send(address: &str, head: &str) -> io::Result<TcpStream> {
     Ok(stream)
 }
 
-/// Returns the status and body, or 0 and the error if there is no response. `more` has additional header lines.
-pub fn http_request(address: &str, request: &str, more: &str) -> (u16, String) {
+/// Returns the status and body, or 0 and the error if there is no response. `headers` has additional header lines.
+pub fn http_request(address: &str, request: &str, headers: &str) -> (u16, String) {
     let mut page = String::new();
-    let head = format!("{request} HTTP/1.1\r\nConnection: close\r\n{more}\r\n\r\n");
+    let head = format!("{request} HTTP/1.1\r\nConnection: close\r\n{headers}\r\n\r\n");
     match send(address, &head).and_then(|mut stream| stream.read_to_string(&mut page)) {
         Ok(_) if page.len() > 12 => (page[9..12].parse().unwrap(), page.split_once("\r\n\r\n").unwrap().1.to_owned()),
         other => (0, format!("{other:?}")),
@@ -60,14 +60,14 @@ impl Load {
         let client = |path: &str| {
             let (stop, address, request) = (stop.flag(), address.to_owned(), format!("{method} {path}"));
             std::thread::spawn(move || {
-                let (begun, mut asked, mut failed) = (Instant::now(), 0, Vec::new());
+                let (begun, mut sent, mut failed) = (Instant::now(), 0, Vec::new());
                 while !stop.load(Ordering::Relaxed) {
                     let (status, body) = http_request(&address, &request, HOST);
                     failed.extend((status != 200).then(|| format!("{:?} {request}: {status} {body}", begun.elapsed())));
-                    asked += 1;
-                    std::thread::sleep((Duration::from_millis(20) * asked).saturating_sub(begun.elapsed()));
+                    sent += 1;
+                    std::thread::sleep((Duration::from_millis(20) * sent).saturating_sub(begun.elapsed()));
                 }
-                (asked as usize, failed)
+                (sent as usize, failed)
             })
         };
         let clients = paths.iter().copied().map(client).collect();
@@ -77,12 +77,12 @@ impl Load {
     #[track_caller]
     pub fn assert_none_failed(self) {
         drop(self.stop);
-        let (asked, failed): (Vec<_>, Vec<_>) = self.clients.into_iter().map(|client| client.join().unwrap()).unzip();
-        let (asked, failed): (usize, _) = (asked.iter().sum(), failed.concat());
-        println!("{asked} requests");
+        let (sent, failed): (Vec<_>, Vec<_>) = self.clients.into_iter().map(|client| client.join().unwrap()).unzip();
+        let (sent, failed): (usize, _) = (sent.iter().sum(), failed.concat());
+        println!("{sent} requests");
         assert!(
-            asked > 100 && failed.is_empty(),
-            "{} of {asked}: {:#?}",
+            sent > 100 && failed.is_empty(),
+            "{} of {sent}: {:#?}",
             failed.len(),
             failed.iter().take(9).collect::<Vec<_>>()
         );
@@ -118,7 +118,7 @@ impl WebSocket {
 
     pub fn echoes(&mut self) -> bool {
         // A ping frame without a payload.
-        let (ping, mut back) = ([0x89, 0x80, 0, 0, 0, 0], [1; 6]);
-        self.stream.write_all(&ping).and_then(|()| self.stream.read_exact(&mut back)).is_ok() && back == ping
+        let (ping, mut reply) = ([0x89, 0x80, 0, 0, 0, 0], [1; 6]);
+        self.stream.write_all(&ping).and_then(|()| self.stream.read_exact(&mut reply)).is_ok() && reply == ping
     }
 }

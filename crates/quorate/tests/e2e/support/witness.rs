@@ -22,7 +22,6 @@ const TIMEOUT: Duration = Duration::from_millis(1000);
 const REFUSALS: [u16; 3] = [1290, 1053, 1836];
 const TABLE: &str = "witnessed";
 
-/// The running clients.
 pub struct Witness {
     begun: Instant,
     stop: Arc<AtomicBool>,
@@ -47,8 +46,8 @@ impl Witness {
         );
         // Writes may block until a replica has become synchronous.
         eventually("a table is made", Duration::from_secs(20), || {
-            let made = connect(&endpoint, &password).and_then(|mut session| session.query_drop(&create));
-            made.inspect_err(|error| println!("{error}")).is_ok()
+            let created = connect(&endpoint, &password).and_then(|mut session| session.query_drop(&create));
+            created.inspect_err(|error| println!("{error}")).is_ok()
         });
         let mut witness =
             Self { begun: Instant::now(), stop: Arc::default(), clients: Vec::new(), threads: Vec::new() };
@@ -94,9 +93,12 @@ impl Witness {
             !first.is_empty() && hosts.iter().all(|h| checksum(h) == first)
         });
         // All copies are equal, so any host stands in for the endpoint.
-        let places = std::iter::once((None, hosts[0])).chain(hosts.iter().map(|h| (Some((*h).to_owned()), *h)));
-        let copies =
-            places.map(|(host, at)| DataCopy { capability: Capability::Database, host, values: Ok(rows(demo, at)) });
+        let sources = std::iter::once((None, hosts[0])).chain(hosts.iter().map(|h| (Some((*h).to_owned()), *h)));
+        let copies = sources.map(|(host, source)| DataCopy {
+            capability: Capability::Database,
+            host,
+            values: Ok(rows(demo, source)),
+        });
         let findings = check(&history, Some(&FinalState { copies: copies.collect() }));
         WitnessReport { history, findings }
     }
@@ -160,18 +162,18 @@ fn connect(address: &str, password: &str) -> Result<Conn, mysql::Error> {
 /// Writes sequential values, and reconnects after an error with an unknown outcome.
 fn write(number: u16, address: &str, password: &str, begun: Instant, stop: &AtomicBool) -> Vec<Operation> {
     let mut operations = Vec::new();
-    let mut open = None;
+    let mut session = None;
     let mut sequence = 0;
     while !stop.load(Ordering::Relaxed) {
-        if open.is_none() {
-            open = connect(address, password).ok();
+        if session.is_none() {
+            session = connect(address, password).ok();
         }
-        if let Some(connection) = &mut open {
+        if let Some(connection) = &mut session {
             sequence += 1;
             let sent = micros(begun);
             let outcome = insert(connection, number, sequence);
             if matches!(outcome, Outcome::Unknown(_)) {
-                open = None;
+                session = None;
             }
             let act = Act::Write(Value { writer: number, sequence });
             operations.push(Operation { client: number, sent, ended: micros(begun), late: 0, act, outcome });
@@ -181,7 +183,7 @@ fn write(number: u16, address: &str, password: &str, begun: Instant, stop: &Atom
     operations
 }
 
-/// The returned row names the server. It precedes the acknowledgement, but `query` reads the whole response.
+/// The returned row has the server's host name. It precedes the acknowledgement, but `query` reads the whole response.
 fn insert(connection: &mut Conn, writer: u16, sequence: u64) -> Outcome {
     let insert = format!("INSERT INTO {TABLE} (writer, sequence) VALUES ({writer}, {sequence}) RETURNING @@hostname");
     match connection.query::<Option<String>, _>(insert) {

@@ -21,7 +21,6 @@ pub struct Writer {
     thread: JoinHandle<Written>,
 }
 
-/// A writer's results.
 #[derive(Debug, Default)]
 pub struct Written {
     /// Values whose write was acknowledged.
@@ -38,8 +37,7 @@ pub fn connect(address: &str, password: &str) -> Result<Conn, mysql::Error> {
     connect_with_timeout(address, password, Duration::from_secs(5))
 }
 
-/// Like [`connect`], with `patience` as the read timeout.
-pub fn connect_with_timeout(address: &str, password: &str, patience: Duration) -> Result<Conn, mysql::Error> {
+pub fn connect_with_timeout(address: &str, password: &str, read_timeout: Duration) -> Result<Conn, mysql::Error> {
     Conn::new(
         OptsBuilder::new()
             .ip_or_hostname(Some(address))
@@ -47,7 +45,7 @@ pub fn connect_with_timeout(address: &str, password: &str, patience: Duration) -
             .pass(Some(password))
             .db_name(Some("platform"))
             .tcp_connect_timeout(Some(Duration::from_millis(500)))
-            .read_timeout(Some(patience))
+            .read_timeout(Some(read_timeout))
             .write_timeout(Some(Duration::from_secs(5))),
     )
 }
@@ -64,11 +62,11 @@ impl Writer {
         let count = Arc::clone(&progress);
         let thread = std::thread::spawn(move || {
             let mut written = Written::default();
-            let mut open = Some(connection);
+            let mut session = Some(connection);
             let mut last = Instant::now();
             let mut value = 0;
             while !flag.load(Ordering::Relaxed) {
-                let outcome = match &mut open {
+                let outcome = match &mut session {
                     Some(connection) => {
                         value += 1;
                         connection.exec_drop("INSERT INTO written VALUES (?)", (value,)).map(|()| {
@@ -78,11 +76,11 @@ impl Writer {
                             count.fetch_add(1, Ordering::Relaxed);
                         })
                     }
-                    None => connect(&address, &password).map(|c| open = Some(c)),
+                    None => connect(&address, &password).map(|c| session = Some(c)),
                 };
                 if outcome.is_err() {
                     written.failed += 1;
-                    open = None;
+                    session = None;
                 }
                 std::thread::sleep(Duration::from_millis(10));
             }

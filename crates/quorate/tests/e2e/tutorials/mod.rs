@@ -1,4 +1,4 @@
-//! Runs the demo, and the commands in docs/tutorials, on lab hosts. Each page contains its expected exit codes and effects.
+//! Runs the demo and the commands in docs/tutorials on lab hosts. Each page has its expected exit codes and effects.
 
 use std::process::Command;
 
@@ -12,17 +12,17 @@ fn follow(tutorial: &str) {
 }
 
 #[test]
-fn first_cluster() {
+fn the_first_cluster_tutorial_works() {
     follow("first-cluster");
 }
 
 #[test]
-fn replace_host() {
+fn the_replace_host_tutorial_works() {
     follow("replace-host");
 }
 
 #[test]
-fn point_in_time() {
+fn the_point_in_time_recovery_tutorial_works() {
     follow("point-in-time");
 }
 

@@ -21,7 +21,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     packages: &[Package {
         units: &[UNIT],
         programs: &["redis-cli"],
-        // What the package's install scripts create, for hosts that use an engine image.
+        // The accounts and directories that the package's install scripts create, for hosts that use an engine image.
         accounts: "u redis - \"Redis\" /var/lib/redis\n",
         directories: "d /etc/redis 0755 root root -\nd /var/lib/redis 0750 redis redis -\n",
         ..Package::plain("redis-server")
@@ -38,9 +38,11 @@ impl Component for Cache {
         cluster.hosts.iter().filter(|h| h.roles.contains(&Role::Gateway)).collect()
     }
 
-    fn desired(&self, at: HostFacts<'_>) -> Vec<Resource> {
-        let content =
-            render(include_str!("redis.conf.j2"), context! { address => at.host.address.to_string(), port => PORT });
+    fn desired(&self, host_facts: HostFacts<'_>) -> Vec<Resource> {
+        let content = render(
+            include_str!("redis.conf.j2"),
+            context! { address => host_facts.host.address.to_string(), port => PORT },
+        );
         let restart = UnitTrigger { unit: UNIT.to_owned(), effect: UnitEffect::Restart };
         vec![
             Resource::package("redis-server"),
@@ -56,7 +58,7 @@ impl Component for Cache {
 
 impl FailureModel for Cache {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        // It affects users because it has an endpoint. Without one, it would have no rule.
+        // The component affects users because it has an endpoint. Without one, it would have no rule.
         let up = |host: &&Host| Rule::Up { component: ID.to_owned(), host: host.name.clone() };
         vec![(Capability::Ingress, Rule::Any(self.hosts(cluster).iter().map(up).collect()))]
     }

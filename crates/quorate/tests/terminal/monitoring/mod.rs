@@ -21,9 +21,9 @@ fn examples() -> Vec<(String, String)> {
     examples
 }
 
-fn export(place: &Place, file: &str, what: &str, language: &str) -> Ended {
+fn export(place: &Place, file: &str, format: &str, language: &str) -> Ended {
     fs::write(place.path().join("cluster.yaml"), file).unwrap();
-    place.run(&["export", what, "--lang", language]).expect(0)
+    place.run(&["export", format, "--lang", language]).expect(0)
 }
 
 fn dashboard(file: &str) -> Value {
@@ -45,8 +45,8 @@ fn metrics(text: &str) -> impl Iterator<Item = &str> {
 }
 
 #[track_caller]
-fn promtool(place: &Place, words: &[&str]) -> String {
-    Ended::from(Command::new("promtool").args(words).current_dir(place.path()).output().unwrap()).expect(0).stdout
+fn promtool(place: &Place, args: &[&str]) -> String {
+    Ended::from(Command::new("promtool").args(args).current_dir(place.path()).output().unwrap()).expect(0).stdout
 }
 
 #[test]
@@ -142,7 +142,7 @@ fn panels_fill_the_grid_without_overlapping_and_never_default_to_green() {
 }
 
 #[test]
-fn a_dashboard_has_only_the_panels_that_apply() {
+fn a_dashboard_has_panels_only_for_the_clusters_components() {
     let uses = |file: &str| {
         let text = queries(&dashboard(file)).concat();
         ["galera_local_state", "replication_lag", "kubernetes_certificate", "storage_unhealed", "database_connections"]

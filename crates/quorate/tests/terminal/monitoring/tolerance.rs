@@ -25,7 +25,8 @@ impl Failure {
     }
 }
 
-/// No failure; each host; the first and the last hosts in every number; and each component that a capability needs.
+/// The cases: no failure, each host, each prefix and suffix of the host list, and each component that a capability
+/// needs.
 fn failures(cluster: &Cluster) -> Vec<Failure> {
     let hosts: Vec<HostName> = cluster.hosts.iter().map(|host| host.name.clone()).collect();
     let mut sets: BTreeSet<&[HostName]> = hosts.chunks(1).collect();
@@ -36,8 +37,8 @@ fn failures(cluster: &Cluster) -> Vec<Failure> {
     }
     // Without its agent, a host exports nothing and counts as failed.
     leaves.remove("agent");
-    let of_hosts = sets.into_iter().map(|hosts| Failure { hosts: hosts.to_vec(), component: None });
-    of_hosts.chain(leaves.into_iter().map(|leaf| Failure { hosts: vec![], component: Some(leaf) })).collect()
+    let host_failures = sets.into_iter().map(|hosts| Failure { hosts: hosts.to_vec(), component: None });
+    host_failures.chain(leaves.into_iter().map(|leaf| Failure { hosts: vec![], component: Some(leaf) })).collect()
 }
 
 /// The rows of the first table of `status`. Addresses and singleton services have moved to surviving hosts.
@@ -55,10 +56,11 @@ fn status(cluster: &Cluster, failure: &Failure) -> Vec<CapabilityHealth> {
         let results = probes.map(|probe| report(probe.clone(), failure.passes(&probe.component, &host.name)));
         reports.insert(host.name.clone(), results.collect());
     }
-    let here: Vec<_> = components::published(cluster).into_iter().map(|port| report(port.probe, true)).collect();
+    let operator_reports: Vec<_> =
+        components::published(cluster).into_iter().map(|port| report(port.probe, true)).collect();
     let seen = ClusterReports { cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
-    let capabilities = health::health_from(seen, &here).capabilities.into_iter();
-    capabilities.flat_map(|whole| if whole.parts.is_empty() { vec![whole] } else { whole.parts }).collect()
+    let capabilities = health::health_from(seen, &operator_reports).capabilities.into_iter();
+    capabilities.flat_map(|parent| if parent.parts.is_empty() { vec![parent] } else { parent.parts }).collect()
 }
 
 /// A host's Prometheus series if each failure lasts for one minute.
@@ -83,7 +85,7 @@ fn series(cluster: &Cluster, host: &Host, failures: &[Failure]) -> Vec<Value> {
 }
 
 #[test]
-fn the_failure_tolerance_equals_that_of_status() {
+fn the_dashboard_shows_the_same_failure_tolerance_as_status() {
     if !without_lab::has_tool("promtool") {
         return;
     }
@@ -109,7 +111,7 @@ fn the_failure_tolerance_equals_that_of_status() {
                 }));
             }
         }
-        // Nothing is claimed about the time after the last scrape.
+        // The queries return no value after the last scrape has gone stale.
         let later = format!("{}m", failures.len() + 6);
         cases.extend(tiles.iter().map(|tile| json!({ "expr": tile["targets"][0]["expr"], "eval_time": later })));
         let input: Vec<_> = cluster.hosts.iter().flat_map(|host| series(&cluster, host, &failures)).collect();

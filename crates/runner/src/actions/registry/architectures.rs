@@ -13,8 +13,8 @@ use super::push::catalogue_of;
 use crate::Fleet;
 use crate::connection::{call, fleet};
 
-/// Checks a bundle that is about to be pushed. Returns a warning if it lacks only container images, which few sites run on
-/// every host.
+/// Checks a bundle that is about to be pushed. Returns a warning if it lacks only container images, which few sites run
+/// on every host.
 ///
 /// # Errors
 /// If it has packages or Kubernetes binaries, but none for a reachable host that would fetch them.
@@ -24,7 +24,7 @@ pub async fn check_architectures(cluster: &Cluster, fleet: &Fleet, bundle: &Bund
     gaps.binaries.or(gaps.packages).map_or(Ok(gaps.images), Err)
 }
 
-/// What the bundle that the pair serves lacks for new hosts.
+/// The architectures of new hosts that the served bundle lacks.
 pub(crate) async fn served_gaps(
     cluster: &Cluster,
     fleet: &Fleet,

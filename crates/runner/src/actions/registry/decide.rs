@@ -14,29 +14,29 @@ pub enum PushRequest<'b, B> {
     Back,
 }
 
-/// `served`: the newest that the hosts of the push have. `newest`: the highest number that any host knows of.
-/// `misses_uploads`: all hosts of the push are out of service because they lack uploads.
+/// The generation to push. `served` is the newest generation on the target hosts, and `newest` is the highest number
+/// that any host knows. `misses_uploads` means that all target hosts are out of service because they lack uploads.
 pub(super) fn next(
     served: Option<&Generation>,
     newest: u64,
     misses_uploads: bool,
-    wish: PushRequest<'_, Content>,
+    request: PushRequest<'_, Content>,
     now_ms: i64,
 ) -> Result<Generation, Note> {
-    let missed = served.map_or(0, |served| served.number) < newest;
+    let is_behind = served.map_or(0, |served| served.number) < newest;
     let number = newest.max(served.map_or(0, |served| served.number)) + 1;
     let new = |content: &Content, previous: Option<&Content>| {
         Ok(Generation { number, pushed_ms: now_ms, content: content.clone(), previous: previous.cloned() })
     };
-    match (wish, served) {
+    match (request, served) {
         (PushRequest::Bundle { bundle, .. }, None) => new(bundle, None),
         // The same generation again: completes an interrupted push, or repairs later damage.
-        (PushRequest::Bundle { bundle, .. }, Some(served)) if *bundle == served.content && !missed => {
+        (PushRequest::Bundle { bundle, .. }, Some(served)) if *bundle == served.content && !is_behind => {
             Ok(served.clone())
         }
         // This would silently revert a newer generation that none of these hosts has.
         (PushRequest::Bundle { bundle, older: false }, Some(served))
-            if missed && bundle.created_s <= served.content.created_s =>
+            if is_behind && bundle.created_s <= served.content.created_s =>
         {
             Err(Note::new("bootstrap-not-newest").with("newest", newest))
         }
@@ -45,7 +45,9 @@ pub(super) fn next(
         }
         (PushRequest::Bundle { bundle, .. }, Some(served)) => new(bundle, Some(&served.content)),
         // The content on these hosts already is the rollback target.
-        (PushRequest::Back, Some(served)) if missed || misses_uploads => new(&served.content, served.previous.as_ref()),
+        (PushRequest::Back, Some(served)) if is_behind || misses_uploads => {
+            new(&served.content, served.previous.as_ref())
+        }
         (PushRequest::Back, Some(Generation { content, previous: Some(previous), .. })) => new(previous, Some(content)),
         (PushRequest::Back, _) => Err(Note::new("bootstrap-no-way-back")),
     }
@@ -57,15 +59,21 @@ mod tests {
 
     use super::*;
 
-    fn content(made: u8) -> Content {
-        let catalogue = Digest::new([made; 32]);
-        Content { bundle: format!("b{made}"), created_s: made.into(), catalogue, catalogue_size: 1, samples: vec![] }
+    fn content(created_s: u8) -> Content {
+        let catalogue = Digest::new([created_s; 32]);
+        Content {
+            bundle: format!("b{created_s}"),
+            created_s: created_s.into(),
+            catalogue,
+            catalogue_size: 1,
+            samples: vec![],
+        }
     }
 
     #[test]
-    fn generations_only_increase_and_an_older_bundle_needs_consent() {
+    fn generations_only_increase_and_an_older_bundle_must_be_allowed_explicitly() {
         let served = Generation { number: 4, pushed_ms: 0, content: content(2), previous: Some(content(1)) };
-        let said = |served, newest, wish| match next(served, newest, false, wish, 9) {
+        let outcome = |served, newest, request| match next(served, newest, false, request, 9) {
             Ok(new) => {
                 format!("{} {} {}", new.number, new.content.bundle, new.previous.map(|c| c.bundle).unwrap_or_default())
             }
@@ -73,17 +81,17 @@ mod tests {
         };
         let [one, two, three] = [1, 2, 3].map(content);
         let push = |bundle| PushRequest::Bundle { bundle, older: false };
-        assert_eq!(said(None, 0, push(&one)), "1 b1 ");
-        assert_eq!(said(None, 7, push(&one)), "8 b1 ", "both disks are new");
-        assert_eq!(said(Some(&served), 4, push(&three)), "5 b3 b2");
-        assert_eq!(said(Some(&served), 3, push(&two)), "4 b2 b1", "the same again");
-        assert_eq!(said(Some(&served), 4, push(&one)), "bootstrap-older");
-        assert_eq!(said(Some(&served), 4, PushRequest::Bundle { bundle: &one, older: true }), "5 b1 b2");
-        assert_eq!(said(Some(&served), 4, PushRequest::Back), "5 b1 b2");
-        assert_eq!(said(Some(&served), 5, push(&two)), "bootstrap-not-newest");
-        assert_eq!(said(Some(&served), 5, push(&three)), "6 b3 b2");
-        assert_eq!(said(Some(&served), 5, PushRequest::Back), "6 b2 b1", "the host with the fifth is lost");
-        assert_eq!(said(None, 0, PushRequest::Back), "bootstrap-no-way-back");
+        assert_eq!(outcome(None, 0, push(&one)), "1 b1 ");
+        assert_eq!(outcome(None, 7, push(&one)), "8 b1 ", "both disks are new");
+        assert_eq!(outcome(Some(&served), 4, push(&three)), "5 b3 b2");
+        assert_eq!(outcome(Some(&served), 3, push(&two)), "4 b2 b1", "a repeated push");
+        assert_eq!(outcome(Some(&served), 4, push(&one)), "bootstrap-older");
+        assert_eq!(outcome(Some(&served), 4, PushRequest::Bundle { bundle: &one, older: true }), "5 b1 b2");
+        assert_eq!(outcome(Some(&served), 4, PushRequest::Back), "5 b1 b2");
+        assert_eq!(outcome(Some(&served), 5, push(&two)), "bootstrap-not-newest");
+        assert_eq!(outcome(Some(&served), 5, push(&three)), "6 b3 b2");
+        assert_eq!(outcome(Some(&served), 5, PushRequest::Back), "6 b2 b1", "the host with generation 5 is lost");
+        assert_eq!(outcome(None, 0, PushRequest::Back), "bootstrap-no-way-back");
     }
 
     #[test]

@@ -50,19 +50,19 @@ pub(super) fn absence_reason(fleet: &Fleet, host: &Host) -> Note {
 /// # Errors
 /// If no host answers.
 pub async fn uploads(cluster: &Cluster, fleet: &Fleet) -> Result<Uploads, Error> {
-    let (mut all, mut why) = (None::<Uploads>, Error::from(Note::new("bootstrap-nowhere")));
+    let (mut all, mut last_error) = (None::<Uploads>, Error::from(Note::new("bootstrap-nowhere")));
     for host in pair(cluster)? {
         let not_connected = || Error::AtHost { host: host.name.clone(), note: absence_reason(fleet, host) };
         match fleet.links.get(&host.name) {
             Some(link) => match request(link, call::registry_uploads(), BULK_TIMEOUT).await {
-                Ok(theirs) => {
+                Ok(host_uploads) => {
                     let all = all.get_or_insert_default();
-                    all.0.extend(all.newer_in(&theirs).0);
+                    all.0.extend(all.newer_in(&host_uploads).0);
                 }
-                Err(error) => why = error,
+                Err(error) => last_error = error,
             },
-            None => why = not_connected(),
+            None => last_error = not_connected(),
         }
     }
-    all.ok_or(why)
+    all.ok_or(last_error)
 }

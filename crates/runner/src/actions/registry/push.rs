@@ -1,6 +1,6 @@
 //! Pushes a bundle. Both hosts receive their missing blobs in parallel, verify every digest and stage the generation.
 //! Only then do they activate (flip) it. A push is safe to interrupt: received data is kept, and a host that has not
-//! flipped follows the other one by itself.
+//! flipped follows the other one automatically.
 
 use bundle::{Bundle, Difference};
 use futures_util::future::try_join_all;
@@ -58,7 +58,7 @@ pub enum Step<'a> {
 pub async fn prepare<'b>(
     cluster: &Cluster,
     fleet: &Fleet,
-    wish: PushRequest<'b, Bundle>,
+    push_request: PushRequest<'b, Bundle>,
     only: Option<&str>,
 ) -> Result<Prepared<'b>, Error> {
     let hosts = only.map_or_else(|| pair(cluster), |name| member(cluster, name).map(|host| vec![host]))?;
@@ -81,8 +81,8 @@ pub async fn prepare<'b>(
     for (host, answer) in fleet::call_each(&fleet.links, QUERY_TIMEOUT, |_| Some(call::registry_state())).await {
         match answer {
             Ok(RegistryState { generation, newest: known, misses_uploads, .. }) => {
-                let held = generation.filter(|_| cluster.bootstrap_hosts().iter().any(|member| member.name == host));
-                served = served.into_iter().chain(held).max_by_key(Generation::rank);
+                let on_host = generation.filter(|_| cluster.bootstrap_hosts().iter().any(|member| member.name == host));
+                served = served.into_iter().chain(on_host).max_by_key(Generation::rank);
                 newest = newest.max(known);
                 if misses_uploads && links.iter().any(|link| link.host == host) {
                     without_uploads.push(host.to_string());
@@ -93,8 +93,10 @@ pub async fn prepare<'b>(
         }
     }
     let misses_uploads = without_uploads.len() == links.len();
-    let next = |wish: PushRequest<'_, Content>| decide::next(served.as_ref(), newest, misses_uploads, wish, now_ms());
-    let (bundle, generation) = match wish {
+    let next = |push_request: PushRequest<'_, Content>| {
+        decide::next(served.as_ref(), newest, misses_uploads, push_request, now_ms())
+    };
+    let (bundle, generation) = match push_request {
         PushRequest::Bundle { bundle, older } => {
             (Some(bundle), next(PushRequest::Bundle { bundle: &bundle.content().0, older })?)
         }
@@ -115,10 +117,10 @@ pub async fn prepare<'b>(
     };
     let difference = Difference::between(&before.unwrap_or_default(), &catalogue);
     let uploads = uploads(cluster, fleet).await.unwrap_or_default();
-    let other = |name: &String, digest| catalogue.images.get(name).is_some_and(|image| image.manifest != digest);
-    let hidden = uploads.live().filter(|(name, is)| other(name, is.image.manifest.clone()));
-    let hides = hidden.map(|(name, _)| name.clone()).collect();
-    Ok(Prepared { generation, is_new, difference, shadowed_tags: hides, without_uploads, bundle, catalogue, links })
+    let differs = |name: &String, digest| catalogue.images.get(name).is_some_and(|image| image.manifest != digest);
+    let shadowing = uploads.live().filter(|(name, upload)| differs(name, upload.image.manifest.clone()));
+    let shadowed = shadowing.map(|(name, _)| name.clone()).collect();
+    Ok(Prepared { generation, is_new, difference, shadowed_tags: shadowed, without_uploads, bundle, catalogue, links })
 }
 
 fn is_switched(cluster: &Cluster) -> bool {
@@ -161,7 +163,7 @@ pub async fn execute(
     cluster: &Cluster,
     fleet: &Fleet,
     push: &Prepared<'_>,
-    tell: &(dyn Fn(Step<'_>) + Sync),
+    on_progress: &(dyn Fn(Step<'_>) + Sync),
 ) -> Result<Survey, Error> {
     let Prepared { generation, links, .. } = push;
     wire::frame::reuse_memory();
@@ -171,60 +173,67 @@ pub async fn execute(
         try_join_all(links.iter().map(|link| request(link, call::registry_lacks(blobs.clone()), BULK_TIMEOUT))).await?;
     let source = Source { bundle: push.bundle, catalogue: push.bundle.map(|bundle| bundle.content().1), generation };
     // Blobs that the bundle omits must exist on one of the hosts, possibly a reachable one that is not pushed to.
-    let nowhere = blobs.keys().filter(|digest| !source.has(digest) && lacking.iter().all(|of| of.contains_key(digest)));
-    let nowhere = push.catalogue.needing(&nowhere.cloned().collect());
-    if !nowhere.is_empty()
+    let unavailable =
+        blobs.keys().filter(|digest| !source.has(digest) && lacking.iter().all(|missing| missing.contains_key(digest)));
+    let unavailable = push.catalogue.needing(&unavailable.cloned().collect());
+    if !unavailable.is_empty()
         && cluster.bootstrap_hosts().iter().filter(|host| fleet.links.contains_key(&host.name)).count() == links.len()
     {
-        return Err(Note::new("bootstrap-left-out").with("names", abbreviated_list(&nowhere)).into());
+        return Err(Note::new("bootstrap-left-out").with("names", abbreviated_list(&unavailable)).into());
     }
     // A loop, because the compiler cannot prove that the future is `Send` if a closure returns these.
     let mut transfers = Vec::new();
     for (link, lacking) in links.iter().zip(&lacking) {
-        let wanted: Vec<_> =
-            lacking.iter().filter(|(digest, _)| source.has(digest)).map(|(d, at)| (d.clone(), blobs[d], *at)).collect();
-        tell(Step::Lacks { host: link.host.as_str(), bytes: wanted.iter().map(|(_, size, at)| size - at).sum() });
-        transfers.push(source.send_all(link, wanted, tell));
+        let wanted: Vec<_> = lacking
+            .iter()
+            .filter(|(digest, _)| source.has(digest))
+            .map(|(d, offset)| (d.clone(), blobs[d], *offset))
+            .collect();
+        on_progress(Step::Lacks {
+            host: link.host.as_str(),
+            bytes: wanted.iter().map(|(_, size, offset)| size - offset).sum(),
+        });
+        transfers.push(source.send_all(link, wanted, on_progress));
     }
     try_join_all(transfers).await?;
-    let borrowing = links.iter().zip(&lacking).filter(|(_, lacking)| lacking.keys().any(|digest| !source.has(digest)));
-    try_join_all(borrowing.map(|(link, _)| request(link, call::registry_borrow(blobs.clone()), BULK_TIMEOUT))).await?;
+    let needs_peer = links.iter().zip(&lacking).filter(|(_, lacking)| lacking.keys().any(|digest| !source.has(digest)));
+    try_join_all(needs_peer.map(|(link, _)| request(link, call::registry_borrow(blobs.clone()), BULK_TIMEOUT))).await?;
     try_join_all(links.iter().map(|link| request(link, call::registry_stage(generation.clone()), BULK_TIMEOUT)))
         .await?;
-    // Always in the same order, so that of two pushes at once one is refused before it has flipped anywhere.
+    // Always flip in the same order, so that one of two concurrent pushes is refused before it has flipped any host.
     let flip = |link| request(link, call::registry_flip(generation.clone()), BULK_TIMEOUT);
     let (first, second) = links.split_at(links.len().min(1));
     try_join_all(first.iter().map(flip)).await?;
-    tell(Step::Activated);
+    on_progress(Step::Activated);
     // A host of the pair would stop serving if it learned the new number before its own flip. All other hosts are
     // notified at once, because the second host may be lost.
-    let note = |later: bool| {
-        let now = move |host: &HostName| second.iter().any(|link| link.host == *host) == later;
+    let notify = |later: bool| {
+        let is_due = move |host: &HostName| second.iter().any(|link| link.host == *host) == later;
         fleet::call_each(&fleet.links, QUERY_TIMEOUT, move |host| {
-            now(host).then_some(call::registry_pushed(generation.number))
+            is_due(host).then_some(call::registry_pushed(generation.number))
         })
     };
-    let (flipped, _) = tokio::join!(try_join_all(second.iter().map(flip)), note(false));
-    note(true).await;
+    let (flipped, _) = tokio::join!(try_join_all(second.iter().map(flip)), notify(false));
+    notify(true).await;
     flipped?;
     let is_pushed = |host: &&Member| links.iter().any(|link| link.host == host.host);
     let serves = |host: &Member| host.ready && host.generation.as_ref() == Some(generation);
     let seen =
         survey_until(cluster, fleet, |seen| seen.hosts.iter().filter(is_pushed).all(serves) && !seen.is_lost()).await?;
     // After the first push, either host may hold the endpoint, so it is moved to the primary.
-    let by_chance = generation.previous.is_none()
+    let prefers_primary = generation.previous.is_none()
         && push.is_new
         && seen.hosts.iter().all(serves)
         && switch::manages_endpoint(cluster);
     match pair(cluster)?[..] {
-        [primary, _] if by_chance && seen.hosts.iter().any(|host| host.active && !host.primary) => {
+        [primary, _] if prefers_primary && seen.hosts.iter().any(|host| host.active && !host.primary) => {
             switch::order_switch(cluster, fleet, primary).await
         }
         _ => Ok(seen),
     }
 }
 
-/// What this machine can send.
+/// The blobs that this machine can send.
 struct Source<'a> {
     bundle: Option<&'a Bundle>,
     catalogue: Option<Vec<u8>>,
@@ -236,10 +245,10 @@ impl Source<'_> {
         self.bundle.is_some_and(|bundle| bundle.contains_blob(digest) || *digest == self.generation.content.catalogue)
     }
 
-    fn read_range(&self, digest: &Digest, at: u64) -> Result<Vec<u8>, Note> {
+    fn read_range(&self, digest: &Digest, offset: u64) -> Result<Vec<u8>, Note> {
         match (self.bundle, &self.catalogue) {
-            (Some(bundle), _) if bundle.contains_blob(digest) => bundle.read_range(digest, at, CHUNK_SIZE),
-            (_, bytes) => Ok(bytes.iter().flatten().skip(at as usize).take(CHUNK_SIZE as usize).copied().collect()),
+            (Some(bundle), _) if bundle.contains_blob(digest) => bundle.read_range(digest, offset, CHUNK_SIZE),
+            (_, bytes) => Ok(bytes.iter().flatten().skip(offset as usize).take(CHUNK_SIZE as usize).copied().collect()),
         }
     }
 
@@ -247,32 +256,35 @@ impl Source<'_> {
         &self,
         link: &Link,
         blobs: Vec<(Digest, u64, u64)>,
-        tell: &(dyn Fn(Step<'_>) + Sync),
+        on_progress: &(dyn Fn(Step<'_>) + Sync),
     ) -> Result<(), Error> {
-        stream::iter(blobs).map(Ok).try_for_each_concurrent(PARALLEL_BLOBS, |blob| self.send(link, blob, tell)).await
+        stream::iter(blobs)
+            .map(Ok)
+            .try_for_each_concurrent(PARALLEL_BLOBS, |blob| self.send(link, blob, on_progress))
+            .await
     }
 
     async fn send(
         &self,
         link: &Link,
-        (digest, size, mut at): (Digest, u64, u64),
-        tell: &(dyn Fn(Step<'_>) + Sync),
+        (digest, size, mut offset): (Digest, u64, u64),
+        on_progress: &(dyn Fn(Step<'_>) + Sync),
     ) -> Result<(), Error> {
-        let mut resumed = at > 0;
+        let mut resumed = offset > 0;
         loop {
-            let put = call::registry_put(digest.clone(), size, at, self.read_range(&digest, at)?);
+            let put = call::registry_put(digest.clone(), size, offset, self.read_range(&digest, offset)?);
             match request(link, put, BULK_TIMEOUT).await {
-                Ok((bytes, whole)) => {
-                    tell(Step::Sent(bytes.saturating_sub(at)));
-                    if whole {
+                Ok((bytes, is_complete)) => {
+                    on_progress(Step::Sent(bytes.saturating_sub(offset)));
+                    if is_complete {
                         return Ok(());
                     }
-                    at = bytes;
+                    offset = bytes;
                 }
                 // The partial data on the host may have been corrupt, so start over. If that fails too, check the
                 // bundle.
                 Err(Error::AtHost { note, .. }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS && resumed => {
-                    (at, resumed) = (0, false)
+                    (offset, resumed) = (0, false)
                 }
                 Err(Error::AtHost { host, note }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS => {
                     self.bundle.map_or(Ok(()), |bundle| bundle.report_damaged(&[digest].into()))?;

@@ -25,12 +25,12 @@ pub struct Member {
     pub host: HostName,
     pub primary: bool,
     pub reached: bool,
-    /// Whether it answered any host's request to the endpoint's name.
+    /// Whether this host answered any host's request to the endpoint's name.
     pub active: bool,
-    /// It is the standby, and its bootstrap daemon points the DNS name at it.
+    /// Whether this host is the standby and its bootstrap daemon points the DNS name at it.
     #[serde(skip)]
     pub pointed_at: bool,
-    /// Whether it serves, and knows of no damage.
+    /// Whether this host serves and has found no damaged content.
     pub ready: bool,
     pub generation: Option<Generation>,
     /// The number of manifests that clients have uploaded. `uploaded_bytes` includes all blobs that they need.
@@ -44,7 +44,7 @@ pub struct Survey {
     /// The endpoint's name, as it appears in URLs.
     pub name: String,
     pub hosts: Vec<Member>,
-    /// How many hosts have tried the name, and how many were served by it.
+    /// The number of hosts that fetched through the name. `served` counts those that succeeded.
     pub tried: usize,
     pub served: usize,
     /// Each fault, with the hosts that observed it.
@@ -79,7 +79,7 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
         ))
     };
     let state_request = |name: &HostName| is_member(name).then(call::registry_state);
-    let (probed, mut held) = tokio::join!(
+    let (probed, mut states) = tokio::join!(
         fleet::call_each(&fleet.links, QUERY_TIMEOUT, probes),
         fleet::call_each(&fleet.links, QUERY_TIMEOUT, state_request)
     );
@@ -101,17 +101,17 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     }
     let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
     let by_dns = cluster.bootstrap.as_ref().is_some_and(|pair| pair.dns.is_some());
-    let member = |(place, host): (usize, &&Host)| {
+    let member = |(index, host): (usize, &&Host)| {
         let names = [fetch_probe(cluster, host), Some(integrity_probe())].map(|probe| probe.map(|probe| probe.name));
         let own =
             reports.get(&host.name).map(|all| all.iter().filter(|report| names.contains(&Some(report.name.clone()))));
         let RegistryState { generation, uploaded: (uploaded, uploaded_bytes), .. } =
-            held.remove(&host.name).and_then(Result::ok).unwrap_or_default();
+            states.remove(&host.name).and_then(Result::ok).unwrap_or_default();
         let on_standby = |report: &ProbeReport| report.readings.get(ON_STANDBY).is_some_and(|seconds| seconds != "0");
         Member {
             pointed_at: by_dns && reports.get(&host.name).is_some_and(|all| all.iter().any(on_standby)),
             host: host.name.clone(),
-            primary: place == 0,
+            primary: index == 0,
             reached: own.is_some(),
             active: by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&host.name.0)),
             ready: own.is_some_and(|mut own| own.all(|report| report.ok)),

@@ -82,8 +82,8 @@ pub async fn fail_back(cluster: &Cluster, fleet: &mut Fleet) -> bool {
     let (Some(primary), Ok(seen)) = (cluster.bootstrap_hosts().first().copied(), survey(cluster, fleet).await) else {
         return false;
     };
-    let can = manages_endpoint(cluster) && seen.hosts.iter().any(|host| host.primary && host.ready);
-    can && !is_drained(fleet, primary).await && order_switch(cluster, fleet, primary).await.is_ok()
+    let can_fail_back = manages_endpoint(cluster) && seen.hosts.iter().any(|host| host.primary && host.ready);
+    can_fail_back && !is_drained(fleet, primary).await && order_switch(cluster, fleet, primary).await.is_ok()
 }
 
 /// Also checks `pointed_at`, because a DNS server may lag behind the bootstrap daemons' choice.
@@ -93,16 +93,16 @@ fn points_to(seen: &Survey, to: &Host) -> bool {
 
 pub(super) async fn order_switch(cluster: &Cluster, fleet: &Fleet, to: &Host) -> Result<Survey, Error> {
     let links: Vec<_> = pair(cluster)?.iter().filter_map(|host| fleet.links.get(&host.name)).collect();
-    let tell = |host: Option<String>| {
+    let send_to_pair = |host: Option<String>| {
         join_all(links.iter().map(move |link| request(link, call::registry_order(host.clone()), QUERY_TIMEOUT)))
     };
-    let told: Result<Vec<_>, _> = tell(Some(to.name.to_string())).await.into_iter().collect();
-    let seen = match told {
+    let sent: Result<Vec<_>, _> = send_to_pair(Some(to.name.to_string())).await.into_iter().collect();
+    let seen = match sent {
         Ok(_) => survey_until(cluster, fleet, |seen| points_to(seen, to)).await.map_err(Error::from),
         Err(error) => Err(error),
     };
-    // On a host that misses this request, the order expires.
-    tell(None).await;
+    // On a host that misses this request, the switch command expires.
+    send_to_pair(None).await;
     require_active(seen?, to)
 }
 

@@ -59,14 +59,14 @@ async fn is_booting(fleet: &Fleet, host: &Host) -> bool {
         .is_ok_and(|reports| reports.iter().any(|report| !report.ok))
 }
 
-/// Whether all faults end without an operator. `has_source`: one host serves, so the other can sync from it.
+/// Whether all faults clear without an operator. `has_source`: one host serves, so the other can sync from it.
 fn is_catching_up(faults: &[&str], has_source: bool, waited: Duration) -> bool {
-    let ends = |fault: &&str| match *fault {
+    let is_transient = |fault: &&str| match *fault {
         code::BOOTSTRAP_BEHIND | code::BOOTSTRAP_UPLOADS_BEHIND => has_source,
         code::BOOTSTRAP_NO_KEEPER | code::BOOTSTRAP_UNPOINTED => waited < STARTUP_GRACE,
         _ => false,
     };
-    !faults.is_empty() && faults.iter().all(ends)
+    !faults.is_empty() && faults.iter().all(is_transient)
 }
 
 #[cfg(test)]
@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_start_or_a_sync_with_a_source_is_awaited() {
+    fn only_startup_and_sync_from_a_serving_peer_count_as_catching_up() {
         for (faults, has_source, seconds, expected) in [
             (vec![code::BOOTSTRAP_BEHIND], true, 30, true),
             (vec![code::BOOTSTRAP_UPLOADS_BEHIND], true, 30, true),

@@ -22,7 +22,7 @@ impl Collector {
         Self { redactor, public: clusters.into_iter().flat_map(public_names).collect() }
     }
 
-    /// Also adds the value as a host quotes it: with spaces for tabs, and indistinguishable from several joined lines.
+    /// Also adds the forms in which hosts quote the value: tabs become spaces, and a [`LINE_SEPARATOR`] splits it.
     pub fn secret(&mut self, value: &str) {
         self.redactor.add(value);
         if value.contains('\t') || value.contains(LINE_SEPARATOR) {
@@ -39,17 +39,18 @@ impl Collector {
         }
     }
 
-    /// Adds a value that is not known to be a secret, unless that would do more harm than good.
+    /// Adds a value that is not known to be a secret, unless it is short, public or a URL scheme. Returns whether it
+    /// was added.
     fn plain(&mut self, value: &str) -> bool {
         let value = value.trim();
-        let adds = value.len() >= MIN_PLAIN_LENGTH && !self.public.contains(value) && !value.ends_with("://");
-        if adds {
+        let should_add = value.len() >= MIN_PLAIN_LENGTH && !self.public.contains(value) && !value.ends_with("://");
+        if should_add {
             self.secret(value);
         }
-        adds
+        should_add
     }
 
-    /// A program may print its whole file, one line, or one value.
+    /// Adds a file's lines and values: a service may print its whole file, one line, or one value.
     pub fn file(&mut self, content: &str) {
         self.redactor.learn(content);
         let lines = content.lines().map(str::trim).filter(|line| !line.starts_with("-----"));
@@ -78,7 +79,7 @@ fn public_names(cluster: &Cluster) -> BTreeSet<String> {
 fn values(line: &str) -> Vec<&str> {
     let code = [" #", "\t#", " ;", " //"].iter().fold(line, |code, mark| code.split(mark).next().unwrap_or(code));
     let mut bare = Vec::new();
-    // A comment mark may also be part of a value.
+    // A comment marker may also be part of a value.
     for text in [line, code] {
         bare.extend(["=", ": "].iter().filter_map(|separator| Some(text.split_once(separator)?.1)));
         bare.extend(text.strip_prefix("- "));
@@ -125,7 +126,7 @@ fn quoted(line: &str, quote: char) -> Vec<&str> {
     found
 }
 
-/// The value after the program has parsed it as JSON or XML.
+/// The value with JSON escapes and XML entities decoded.
 fn unescaped(value: &str) -> String {
     let entities = [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&apos;", "'"), ("&amp;", "&")];
     let text = serde_json::from_str(&format!("\"{value}\"")).unwrap_or_else(|_| value.to_owned());
@@ -167,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn names_and_the_words_of_comments_are_kept() {
+    fn key_names_and_comment_words_are_not_redacted() {
         let file = "# the server failed\n[database]\n{\"listen\": 1}\n<connection timeout=\"5\"/>";
         let log = "server failed database listen connection timeout";
         assert_eq!(redacted(file, log), log);

@@ -14,9 +14,8 @@ use wire::{FactQuery, Facts, Note};
 use crate::connection::call;
 use crate::connection::link::Link;
 
-/// How much of each secret file is read.
 const SECRET_FILE_BYTES: u64 = 256 << 10;
-/// How much of a host's copies of private sources is read. The host starts a process for each file.
+/// The limits for reading a host's copies of private sources. The host starts a process for each file.
 const PRIVATE_FILES: usize = 200;
 const PRIVATE_BYTES: u64 = 4 << 20;
 
@@ -38,7 +37,7 @@ pub fn with_private_sources(cluster: &Cluster) -> impl Iterator<Item = &Service>
     cluster.services.iter().filter(|service| private_sources(service).next().is_some())
 }
 
-/// A host's copies of private sources, and how many more are missing from them, wholly or in part. The host's index
+/// Returns a host's copies of private sources, and the number of files that were skipped or truncated. The host's index
 /// lists them, because this machine may lack the sources or have other versions.
 pub async fn private_on_host(cluster: &Cluster, link: &Link, limit: Duration) -> Result<(Vec<Secret>, usize), Note> {
     let indexes: Vec<FactQuery> =
@@ -81,7 +80,7 @@ pub(super) fn local_private_sources(cluster: &Cluster) -> std::io::Result<Vec<Se
     within_limits(files).into_iter().map(read).collect()
 }
 
-/// Smallest first, because keys and configuration files are smaller than programs and assets.
+/// Selects the smallest files first, because keys and configuration files are smaller than binaries and assets.
 fn within_limits(mut files: Vec<(u64, PathBuf)>) -> Vec<(u64, PathBuf)> {
     files.sort();
     let mut total = 0;

@@ -17,9 +17,9 @@ use crate::connection::link::Link;
 
 /// Hosts join the lines of a log with this.
 const LINE_SEPARATOR: &str = "; ";
-/// The arguments in which hosts quote a unit's journal or a command's output.
+/// The names of the note arguments that quote a unit's journal or a command's output.
 const QUOTES: [&str; 2] = ["log", "said"];
-/// For each of the two requests for a host's private files.
+/// Applies to each of the two requests for a host's private files.
 const READ_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub(crate) fn quotes_output(note: &Note) -> bool {
@@ -79,7 +79,7 @@ fn redact_joined(redactor: &Redactor, text: &str) -> String {
     parts.collect::<Vec<_>>().join("\n")
 }
 
-/// Changes each argument by its name and text. An inner note is rebuilt, because it is also stored as one line of text.
+/// Maps each argument's name and text to a new text. A nested note is rebuilt, because it is also stored as text.
 fn map_arguments(note: Note, change: &dyn Fn(&str, &str) -> String) -> Note {
     let own = note.args.iter().filter(|(name, _)| !name.contains('.'));
     own.fold(note.clone(), |changed, (name, text)| match note.inner(name) {
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quoted_log_loses_its_secrets_and_keeps_its_other_lines() {
+    fn only_the_secrets_in_a_quoted_log_are_redacted() {
         let (cluster, secrets) = cluster();
         let files = [Secret::new("dsn: mysql://u:planted@db/x\nseed\tlong value\n".into())];
         let key = format!("{}; exiting now", "Ab1+".repeat(16));
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_local_version_is_redacted_and_an_unreadable_one_withholds_the_log() {
+    async fn local_private_sources_are_redacted_and_the_log_is_withheld_if_unreadable() {
         let (directory, (mut cluster, secrets)) = (tempfile::tempdir().unwrap(), cluster());
         let root = directory.path().join("web.conf");
         std::fs::write(&root, "seed = planted\n").unwrap();

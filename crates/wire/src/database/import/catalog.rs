@@ -73,7 +73,7 @@ pub struct Table {
     pub create: String,
     /// The zone of the TIMESTAMP literals in `create`; `None` for that of the target.
     pub time_zone: Option<String>,
-    /// Estimates.
+    /// Both sizes are estimates.
     pub data_bytes: u64,
     pub index_bytes: u64,
 }
@@ -121,7 +121,7 @@ pub struct Account {
     pub clauses: String,
 }
 
-/// A table by its final name.
+/// Identifies a table by its name after publication.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct TableId {
     pub schema: String,

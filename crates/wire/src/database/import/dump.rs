@@ -1,4 +1,4 @@
-//! The rows of a dump, on their way from the CLI to the writer.
+//! The requests that send a dump's rows from the CLI to the writer.
 
 use serde::{Deserialize, Serialize};
 
@@ -64,12 +64,12 @@ pub struct InsertHead {
     pub on_duplicate: Option<OnDuplicate>,
 }
 
-/// What happens to a row that repeats a unique key.
+/// The handling of a row with a duplicate unique key.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct OnDuplicate {
     /// Whether it replaces the earlier row. Otherwise it is skipped.
     pub replaces: bool,
-    /// The columns of each key that it may repeat.
+    /// The columns of each key that may have duplicates.
     pub keys: Vec<Vec<String>>,
 }

@@ -14,7 +14,7 @@ pub use status::{Outcome, Phase, Position, Progress, Stage, Status, UNFINISHED};
 use super::external::ExternalServer;
 use crate::Note;
 
-/// Begins the names of the schemas that hold an import's tables until they are published.
+/// The name prefix of the schemas that hold an import's tables until they are published.
 pub const STAGING_PREFIX: &str = "quorate_import_";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::TableId;
 use crate::Note;
 
-/// The probe reading with the source of an unfinished import.
+/// Reading key: the source address or dump name of an unfinished import.
 pub const UNFINISHED: &str = "importUnfinished";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,7 +44,7 @@ pub struct Status {
     pub is_dump: bool,
     pub schemas: Vec<String>,
     pub phase: Phase,
-    /// The worker has not yet finished the last order. An order that fails leaves an `error`.
+    /// The worker has not yet finished the last command. A failed command sets `error`.
     pub has_order: bool,
     /// The host of the worker, and the seconds since its last heartbeat.
     pub worker: Option<(String, u64)>,
@@ -63,7 +63,7 @@ pub struct Status {
     pub error: Option<Note>,
     /// `error` is only the reason why the last cutover was cancelled. The worker follows the source again.
     pub is_cutover_cancelled: bool,
-    /// The worker waits for `Order::Retry` or `Order::Abort`.
+    /// The worker waits for `WorkerCommand::Retry` or `WorkerCommand::Abort`.
     pub has_failed: bool,
     pub outcome: Outcome,
 }
@@ -92,7 +92,7 @@ pub struct Progress {
     pub lag_seconds: Option<u64>,
 }
 
-/// Complete once the import is done.
+/// The result of an import. It is complete only in `Phase::Done`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Outcome {

@@ -50,7 +50,7 @@ fn make_primary(demo: &Demo, host: &str) {
     assert_eq!(sql(demo, host, "SELECT @@read_only"), "0\n", "{host}");
 }
 
-/// etcd needs an odd number of members, so the ARM host takes the place of a third x86-64 host.
+/// etcd needs an odd number of members, so the ARM host replaces a third x86-64 host.
 fn join(demo: &Demo) {
     demo.run(&["apply", "--yes", "--engines", image().to_str().unwrap()]).expect(0);
     let writable = ["node1", "node2", "node3"].into_iter().find(|host| sql(demo, host, "SELECT @@read_only") == "0\n");

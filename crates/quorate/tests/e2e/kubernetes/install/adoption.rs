@@ -9,7 +9,7 @@ use crate::kubernetes::workflows::refused;
 use crate::messages::msg;
 use crate::support::Demo;
 
-/// Runs Helm with the values of `handover`, and one that the cluster file lacks.
+/// Runs Helm with the values of `handover`, plus one value that the cluster file lacks.
 fn install_by_hand(demo: &Demo) {
     let directory = demo.directory();
     demo.run(&["handover", "--output", directory.join("handover").to_str().unwrap()]).expect(0);
@@ -42,7 +42,7 @@ pub fn a_release_from_the_handover_is_adopted(demo: &Demo) {
     assert!(!demo.kubectl(OBSERVER, "get namespaces").contains("onecloud"), "installation is opt-in");
     install_by_hand(demo);
     write_state(demo, "adopted");
-    let objects = identities(demo);
+    let uids_before = identities(demo);
 
     edit_platform(demo, |platform| {
         platform["install"] = install.clone();
@@ -58,8 +58,8 @@ pub fn a_release_from_the_handover_is_adopted(demo: &Demo) {
     assert_eq!(revisions(demo), ["superseded", "deployed"]);
     assert_eq!(field(demo, CLUSTER, ".spec.region"), "inherited");
     // The adoption adds the console's Service.
-    let kept = identities(demo);
-    assert!(objects.split(' ').all(|uid| kept.contains(uid)), "{objects}\n{kept}");
+    let uids_after = identities(demo);
+    assert!(uids_before.split(' ').all(|uid| uids_after.contains(uid)), "{uids_before}\n{uids_after}");
     assert_state(demo, "adopted");
     await_login(demo, &administrator(demo));
     demo.assert_plan_is_empty();

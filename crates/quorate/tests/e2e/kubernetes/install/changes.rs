@@ -9,7 +9,7 @@ use crate::kubernetes::workflows::refused;
 use crate::messages::{Says, msg};
 use crate::support::Demo;
 
-pub fn unchanged_input_runs_nothing(demo: &mut Demo) {
+pub fn unchanged_input_creates_no_revision(demo: &mut Demo) {
     let before = (revisions(demo), hook_runs(demo));
     demo.assert_plan_is_empty();
     let applied = demo.run(&["apply", "--yes"]).expect(0);
@@ -18,7 +18,7 @@ pub fn unchanged_input_runs_nothing(demo: &mut Demo) {
 }
 
 pub fn a_changed_value_is_shown_and_applied_in_place(demo: &mut Demo) {
-    // As the vendor's operator does with the passwords that it generates.
+    // Sets a field as the vendor's operator does for the passwords that it generates.
     kubectl(
         demo,
         &format!(r#"patch {CLUSTER} --field-manager operator --type merge -p '{{"spec":{{"generated":"kept"}}}}'"#),
@@ -27,17 +27,17 @@ pub fn a_changed_value_is_shown_and_applied_in_place(demo: &mut Demo) {
     set_value(demo, "region", "north");
     fs::write(demo.directory().join(SECRET_VALUES), "bootstrapPassword: second-secret\n").unwrap();
 
-    let plans = [&["plan"][..], &["plan", "--json"]].map(|words| output(&demo.run(words)));
+    let plans = [&["plan"][..], &["plan", "--json"]].map(|args| output(&demo.run(args)));
     for plan in &plans {
         assert!(["values.region", "north", "values.bootstrapPassword"].iter().all(|it| plan.contains(it)), "{plan}");
     }
     let applied = demo.settles(&["apply", "--yes"]);
     assert_ready(demo, &applied);
-    let shown = plans.concat() + &output(&applied) + &demo.sh("node1", "journalctl -u quorate-release");
+    let all_output = plans.concat() + &output(&applied) + &demo.sh("node1", "journalctl -u quorate-release");
     let passwords =
         [administrator(demo)["password"].as_str().unwrap().to_owned(), field(demo, CLUSTER, ".spec.mysql.password")];
     for secret in passwords.iter().map(String::as_str).chain(["first-secret", "second-secret"]) {
-        assert!(!shown.contains(secret), "{secret}: {shown}");
+        assert!(!all_output.contains(secret), "{secret}: {all_output}");
     }
 
     let fields = [".spec.region", ".spec.keystone.bootstrapPassword", ".spec.generated"];
@@ -46,7 +46,7 @@ pub fn a_changed_value_is_shown_and_applied_in_place(demo: &mut Demo) {
     demo.assert_plan_is_empty();
 }
 
-pub fn dropping_a_value_that_locates_data_is_refused(demo: &mut Demo) {
+pub fn dropping_a_data_location_value_is_refused(demo: &mut Demo) {
     let file = fs::read(demo.file()).unwrap();
     let set = |value: Value| edit_platform(demo, |platform| platform["install"]["values"]["cluster"]["mysql"] = value);
     // The chart ignores this value, so the platform keeps working with it.
@@ -60,7 +60,7 @@ pub fn dropping_a_value_that_locates_data_is_refused(demo: &mut Demo) {
     demo.settles(&["apply", "--yes"]);
 }
 
-pub fn removing_the_key_deletes_nothing(demo: &mut Demo) {
+pub fn removing_the_install_key_deletes_nothing(demo: &mut Demo) {
     write_state(demo, "unmanaged");
     let (account, before) = (administrator(demo), (identities(demo), revisions(demo)));
     let install = edit_platform(demo, |platform| platform.as_object_mut().unwrap().remove("install").unwrap());
@@ -70,7 +70,7 @@ pub fn removing_the_key_deletes_nothing(demo: &mut Demo) {
     assert_state(demo, "unmanaged");
     await_login(demo, &account);
 
-    // The passwords and Quorate's record have stayed too, so the key's return needs no release.
+    // The passwords and Quorate's record remain too, so adding the key again needs no new release.
     edit_platform(demo, |platform| platform["install"] = install);
     demo.settles(&["apply", "--yes"]);
     assert_eq!((identities(demo), revisions(demo)), before);

@@ -1,4 +1,4 @@
-//! The hosts, the bundle and the chart of these tests, and what they observe of the platform.
+//! The hosts, bundle and chart of these tests, and helpers that inspect the platform.
 
 use std::fs;
 use std::process::Command;
@@ -69,8 +69,8 @@ pub fn version(demo: &Demo) -> String {
     edit_platform(demo, |platform| platform["version"].as_str().unwrap().to_owned())
 }
 
-fn run_locally(demo: &Demo, words: &[&str]) {
-    Ended::from(Command::new(words[0]).args(&words[1..]).current_dir(demo.directory()).output().unwrap()).expect(0);
+fn run_locally(demo: &Demo, args: &[&str]) {
+    Ended::from(Command::new(args[0]).args(&args[1..]).current_dir(demo.directory()).output().unwrap()).expect(0);
 }
 
 /// Writes `chart.tgz` next to the cluster file, and returns its SHA-256.
@@ -92,7 +92,7 @@ pub fn use_version(demo: &Demo, version: &str) {
     });
 }
 
-/// The cluster file decides what the bundle needs. The recipe only names local copies of the downloads.
+/// Creates a bundle for the cluster file. The recipe only points to local copies of the downloads.
 pub fn create_bundle(demo: &Demo, chart: Option<&str>) -> String {
     let mut recipe = built(&[KUBERNETES], &format!("recipe-{KUBERNETES}"));
     recipe["kubernetes"][0]["upstream"] = json!({ "from": built(&[], "upstream")["from"] });
@@ -113,15 +113,15 @@ pub fn create_bundle(demo: &Demo, chart: Option<&str>) -> String {
     demo.directory().join("site.tar").display().to_string()
 }
 
-pub fn output(ended: &Ended) -> String {
-    format!("{}{}", ended.stdout, ended.stderr)
+pub fn output(result: &Ended) -> String {
+    format!("{}{}", result.stdout, result.stderr)
 }
 
 pub fn url(demo: &Demo) -> String {
     format!("https://{}", demo.platform_vip())
 }
 
-/// The run has reported the URL, and the version in the file.
+/// Asserts that the run reported the URL and the cluster file's version.
 #[track_caller]
 pub fn assert_ready(demo: &Demo, applied: &Ended) {
     assert!(output(applied).says(msg!("note-platform-ready", url = url(demo), version = version(demo))), "{applied:?}");
@@ -129,8 +129,8 @@ pub fn assert_ready(demo: &Demo, applied: &Ended) {
 
 /// Runs kubectl in the platform's namespace.
 #[track_caller]
-pub fn kubectl(demo: &Demo, words: &str) -> String {
-    demo.kubectl(OBSERVER, &format!("--namespace onecloud {words}"))
+pub fn kubectl(demo: &Demo, args: &str) -> String {
+    demo.kubectl(OBSERVER, &format!("--namespace onecloud {args}"))
 }
 
 #[track_caller]
@@ -151,7 +151,7 @@ pub fn hook_runs(demo: &Demo) -> usize {
     demo.sh(OBSERVER, &format!("cat {VOLUME}/hook.log")).lines().count()
 }
 
-/// The identity of the objects whose loss would cost data or an outage.
+/// The UIDs of the objects whose loss would cause data loss or an outage.
 #[track_caller]
 pub fn identities(demo: &Demo) -> String {
     field(demo, "onecloudclusters,notes,pvc,deployments,services", ".items[*].metadata.uid")

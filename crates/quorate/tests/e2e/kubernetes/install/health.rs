@@ -7,7 +7,7 @@ use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::kubernetes::site::LIMIT;
 use crate::support::{Demo, HOSTS, eventually};
 
-pub fn status_needs_a_login(demo: &mut Demo) {
+pub fn status_reports_failed_logins(demo: &mut Demo) {
     query(demo, "RENAME TABLE users TO hidden");
     eventually("status reports the failed logins", LIMIT, || {
         let status = demo.status();

@@ -1,4 +1,4 @@
-//! `platform.install`, with the real Helm and a chart of our own that stands in for Cloudpods' (`chart/`).
+//! `platform.install`, with the real Helm and a test chart (`chart/`) that stands in for the Cloudpods chart.
 //!
 //! Each test deploys one cluster and runs stages on it. Select them with `STAGES=upgrade,restore`.
 
@@ -33,12 +33,12 @@ fn a_platform_is_installed_from_a_bundle_upgraded_and_restored() {
         demo,
         &[
             ("password", the_generated_password_logs_in),
-            ("no-op", changes::unchanged_input_runs_nothing),
+            ("no-op", changes::unchanged_input_creates_no_revision),
             ("value", changes::a_changed_value_is_shown_and_applied_in_place),
-            ("login", health::status_needs_a_login),
+            ("login", health::status_reports_failed_logins),
             ("refusals", versions::a_missing_image_and_a_downgrade_change_nothing),
             ("upgrade", versions::an_upgrade_takes_a_backup_and_upgrades_crds),
-            ("restore", versions::a_failed_upgrade_stays_until_it_is_restored),
+            ("restore", versions::a_failed_upgrade_is_not_rolled_back_but_can_be_restored),
         ],
     );
 }
@@ -54,8 +54,8 @@ fn an_adopted_platform_survives_interrupted_releases() {
             ("lost-host", interruptions::another_host_resumes_a_pending_release),
             ("busy-pods", health::busy_pods_cause_no_failover),
             ("drill", health::a_drill_uses_the_platform),
-            ("data-value", changes::dropping_a_value_that_locates_data_is_refused),
-            ("removal", changes::removing_the_key_deletes_nothing),
+            ("data-value", changes::dropping_a_data_location_value_is_refused),
+            ("removal", changes::removing_the_install_key_deletes_nothing),
         ],
     );
 }

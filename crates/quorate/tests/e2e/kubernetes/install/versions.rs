@@ -1,4 +1,4 @@
-//! Upgrades, and the return from one that has failed.
+//! Upgrades, and recovery from a failed one.
 
 use std::fs;
 
@@ -15,8 +15,8 @@ fn backup_sets(demo: &Demo) -> Vec<Value> {
 
 /// The version in the file, and the one after it.
 fn next_upgrade(demo: &Demo) -> (&'static str, &'static str) {
-    let at = VERSIONS.iter().position(|it| *it == version(demo)).unwrap();
-    (VERSIONS[at], VERSIONS[at + 1])
+    let index = VERSIONS.iter().position(|it| *it == version(demo)).unwrap();
+    (VERSIONS[index], VERSIONS[index + 1])
 }
 
 /// The versions of the Deployment, of the CRD in `crds/` and of the CRD that is a hook.
@@ -36,8 +36,8 @@ pub fn a_missing_image_and_a_downgrade_change_nothing(demo: &mut Demo) {
     let observe =
         || (revisions(demo), hook_runs(demo), deployed(demo), field(demo, CLUSTER, ".metadata.resourceVersion"));
     let before = observe();
-    let assert_refused = |because| {
-        refused(demo, &["apply", "--yes"], &because);
+    let assert_refused = |reason| {
+        refused(demo, &["apply", "--yes"], &reason);
         fs::write(demo.file(), &file).unwrap();
         assert_eq!(observe(), before);
         demo.assert_plan_is_empty();
@@ -79,7 +79,7 @@ pub fn an_upgrade_takes_a_backup_and_upgrades_crds(demo: &mut Demo) {
     demo.assert_plan_is_empty();
 }
 
-pub fn a_failed_upgrade_stays_until_it_is_restored(demo: &mut Demo) {
+pub fn a_failed_upgrade_is_not_rolled_back_but_can_be_restored(demo: &mut Demo) {
     write_state(demo, "before");
     let (file, (from, to), account) = (fs::read(demo.file()).unwrap(), next_upgrade(demo), administrator(demo));
     let (history, runs, objects) = (revisions(demo), hook_runs(demo), identities(demo));

@@ -22,13 +22,13 @@ impl Demo {
         value
     }
 
-    pub fn secret_value(&self, master: &str, name: &str) -> String {
-        self.kubectl(master, &format!("get secret {name} -o 'jsonpath={{.data.key}}' | base64 -d"))
+    pub fn secret_value(&self, node: &str, name: &str) -> String {
+        self.kubectl(node, &format!("get secret {name} -o 'jsonpath={{.data.key}}' | base64 -d"))
     }
 
     /// Whether the database file of a node's etcd member contains this text.
-    pub fn etcd_database_contains(&self, master: &str, text: &str) -> bool {
-        let (code, output) = self.try_sh(master, &format!("grep -qaF {text} {ETCD_DATA}/member/snap/db"));
+    pub fn etcd_database_contains(&self, node: &str, text: &str) -> bool {
+        let (code, output) = self.try_sh(node, &format!("grep -qaF {text} {ETCD_DATA}/member/snap/db"));
         assert!(code < 2, "{output}");
         code == 0
     }
@@ -46,10 +46,10 @@ pub(in crate::kubernetes) fn secrets_are_encrypted(demo: &mut Demo) {
     let value = demo.create_secret("at-rest");
     // A later ConfigMap shows that the search finds unencrypted values, and that the Secret has been flushed.
     demo.kubectl("node1", "create configmap at-rest --from-literal=key=visible-control-value");
-    for master in MASTERS {
-        eventually("the member has flushed", LIMIT, || demo.etcd_database_contains(master, "visible-control-value"));
-        assert_eq!(demo.try_sh(master, &format!("grep -rlaF {value} {ETCD_DATA}")), (1, String::new()), "{master}");
-        assert_eq!(demo.secret_value(master, "at-rest"), value);
+    for node in MASTERS {
+        eventually("the member has flushed", LIMIT, || demo.etcd_database_contains(node, "visible-control-value"));
+        assert_eq!(demo.try_sh(node, &format!("grep -rlaF {value} {ETCD_DATA}")), (1, String::new()), "{node}");
+        assert_eq!(demo.secret_value(node, "at-rest"), value);
     }
     let (_, snapshot) = demo.save_snapshot("at-rest");
     assert!(snapshot.contains("visible-control-value") && snapshot.contains("/registry/secrets/default/at-rest"));
@@ -58,7 +58,7 @@ pub(in crate::kubernetes) fn secrets_are_encrypted(demo: &mut Demo) {
 
 pub(super) fn requests_are_audited_and_debug_endpoints_are_closed(demo: &mut Demo) {
     let value = demo.create_secret("audited");
-    let log = MASTERS.map(|master| demo.sh(master, "cat /var/log/kubernetes/audit/audit.log")).concat();
+    let log = MASTERS.map(|node| demo.sh(node, "cat /var/log/kubernetes/audit/audit.log")).concat();
     let events: Vec<Value> = log.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     let creation = events.iter().find(|event| event["objectRef"]["name"] == "audited" && event["verb"] == "create");
     let creation = creation.expect("the creation of the Secret is logged");
@@ -92,10 +92,10 @@ pub(super) fn a_snapshot_from_before_a_key_rotation_is_restored(demo: &mut Demo)
     assert!(gap <= FAILOVER, "no write for {gap:.2?}");
     let new_key = key_names();
     assert!(new_key.lines().count() == 1 && !new_key.contains(&old_key), "{new_key}");
-    for master in MASTERS {
-        assert!(!demo.etcd_database_contains(master, &old_prefix), "{master}");
-        assert_eq!(demo.try_sh(master, &format!("grep -rl {old_key} /etc/kubernetes")).1, "", "{master}");
-        assert_eq!(demo.secret_value(master, "rotated"), value);
+    for node in MASTERS {
+        assert!(!demo.etcd_database_contains(node, &old_prefix), "{node}");
+        assert_eq!(demo.try_sh(node, &format!("grep -rl {old_key} /etc/kubernetes")).1, "", "{node}");
+        assert_eq!(demo.secret_value(node, "rotated"), value);
     }
 
     demo.kubectl("node1", "delete secret rotated");
@@ -115,14 +115,14 @@ pub(super) fn a_snapshot_from_before_a_key_rotation_is_restored(demo: &mut Demo)
     let last_seen = revision();
     demo.settles(&restore);
     assert!(revision() > last_seen + 1_000_000, "the restore did not invalidate the watches of controllers");
-    for master in MASTERS {
-        assert_eq!(demo.secret_value(master, "rotated"), value);
-        assert!(!demo.etcd_database_contains(master, &old_prefix), "{master}");
+    for node in MASTERS {
+        assert_eq!(demo.secret_value(node, "rotated"), value);
+        assert!(!demo.etcd_database_contains(node, &old_prefix), "{node}");
     }
     demo.assert_plan_is_empty();
 }
 
-/// Leaves the settings in the cluster file, because removing them would cost another rolling restart.
+/// Leaves the settings in the cluster file, because removing them would need another rolling restart.
 pub(super) fn flags_files_and_oidc_take_effect(demo: &mut Demo) {
     let address = demo.address("node4");
     demo.lab.exec_with_stdin("node4", &["tee", "/root/issuer.py"], include_bytes!("issuer.py")).unwrap();
@@ -143,8 +143,9 @@ pub(super) fn flags_files_and_oidc_take_effect(demo: &mut Demo) {
     demo.kubectl("node1", "create clusterrolebinding ops --clusterrole=view --group=oidc:ops");
     let server = format!("--server https://{}:6443", demo.platform_vip());
     let client = format!("--kubeconfig /dev/null {server} --certificate-authority /etc/kubernetes/pki/ca.crt");
-    let as_user =
-        |token: &str, words: &str| demo.try_sh("node1", &format!("kubectl {client} --token {token} {words} 2>&1"));
+    let as_user = |token: &str, arguments: &str| {
+        demo.try_sh("node1", &format!("kubectl {client} --token {token} {arguments} 2>&1"))
+    };
     // The API server fetches the issuer's keys in the background.
     eventually("the token is accepted", LIMIT, || as_user(&token, "get deployment web").0 == 0);
     let denied = as_user(&token, "get secrets").1;

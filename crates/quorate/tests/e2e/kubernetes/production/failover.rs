@@ -14,10 +14,10 @@ use crate::support::{Demo, eventually};
 /// The default of `failoverSeconds`. The elapsed time is the only evidence that the timing flags take effect.
 const FAILOVER: Duration = Duration::from_secs(60);
 
-/// The nodes of the ready pods of an application that are not terminating. Empty while the API is unavailable.
-fn ready_on(demo: &Demo, master: &str, app: &str) -> Vec<String> {
+/// The nodes of an application's ready, non-terminating pods. Empty while the API is unavailable.
+fn ready_on(demo: &Demo, node: &str, app: &str) -> Vec<String> {
     std::thread::sleep(Duration::from_millis(500));
-    let listed = demo.try_sh(master, &format!("timeout 5 kubectl get pods -l app={app} -o json")).1;
+    let listed = demo.try_sh(node, &format!("timeout 5 kubectl get pods -l app={app} -o json")).1;
     let list: Value = serde_json::from_str(&listed).unwrap_or_default();
     let is_ready = |pod: &&Value| {
         let mut conditions = pod["status"]["conditions"].as_array().into_iter().flatten();
@@ -28,7 +28,7 @@ fn ready_on(demo: &Demo, master: &str, app: &str) -> Vec<String> {
     pods.map(|pod| pod["spec"]["nodeName"].as_str().unwrap().to_owned()).collect()
 }
 
-/// A node that has returned stays tainted for a moment after it is ready.
+/// A recovered node stays tainted briefly after it becomes ready.
 fn await_schedulable(demo: &Demo, node: &str) {
     eventually("the node accepts pods", LIMIT, || {
         !demo.kubectl("node1", &format!("get node {node} -o jsonpath={{.spec.taints}}")).contains("node.kubernetes.io")
@@ -38,12 +38,12 @@ fn await_schedulable(demo: &Demo, node: &str) {
 /// Starts a Deployment whose only pod prefers this node.
 fn start_on(demo: &Demo, node: &str) {
     await_schedulable(demo, node);
-    let prefers = format!(
+    let affinity = format!(
         "{{ weight: 100, preference: {{ matchFields: [{{ key: metadata.name, operator: In, values: [{node}] }}] }} }}"
     );
     let pod = format!(
         "{{ terminationGracePeriodSeconds: 1, tolerations: [{{ key: node-role.kubernetes.io/control-plane, operator: Exists }}], \
-         affinity: {{ nodeAffinity: {{ preferredDuringSchedulingIgnoredDuringExecution: [{prefers}] }} }}, \
+         affinity: {{ nodeAffinity: {{ preferredDuringSchedulingIgnoredDuringExecution: [{affinity}] }} }}, \
          containers: [{{ name: moves, image: 'registry.k8s.io/pause:3.9' }}] }}"
     );
     let spec = format!(
@@ -56,23 +56,25 @@ fn start_on(demo: &Demo, node: &str) {
     eventually("the pod runs on the preferred node", LIMIT, || ready_on(demo, "node1", "moves") == [node]);
 }
 
-/// Powers off the node of the pod from [`start_on`], and waits for its replacement.
-fn assert_replaced_in_time(demo: &mut Demo, node: &str, master: &str) {
+/// Powers off the node of the pod from [`start_pod_on`], and waits for its replacement.
+fn assert_replaced_in_time(demo: &mut Demo, node: &str, control_node: &str) {
     demo.lab.kill(node).unwrap();
-    let lost = Instant::now();
-    eventually("a replacement is ready", LIMIT, || ready_on(demo, master, "moves").iter().any(|other| other != node));
-    let took = lost.elapsed();
-    println!("pod failover after the loss of {node}: {took:.1?}");
-    assert!(took <= FAILOVER, "{took:?}\n{}", demo.kubectl(master, "get events --sort-by=.lastTimestamp"));
+    let killed_at = Instant::now();
+    eventually("a replacement is ready", LIMIT, || {
+        ready_on(demo, control_node, "moves").iter().any(|other| other != node)
+    });
+    let elapsed = killed_at.elapsed();
+    println!("pod failover after the loss of {node}: {elapsed:.1?}");
+    assert!(elapsed <= FAILOVER, "{elapsed:?}\n{}", demo.kubectl(control_node, "get events --sort-by=.lastTimestamp"));
 }
 
-fn recover(demo: &mut Demo, node: &str, master: &str) {
-    demo.kubectl(master, "delete deployment moves");
+fn recover(demo: &mut Demo, node: &str, control_node: &str) {
+    demo.kubectl(control_node, "delete deployment moves");
     demo.lab.start(node).unwrap();
     demo.wait_until_healthy();
 }
 
-pub(super) fn pods_leave_a_lost_worker(demo: &mut Demo) {
+pub(super) fn pods_fail_over_from_a_lost_worker(demo: &mut Demo) {
     start_on(demo, "node5");
     assert_replaced_in_time(demo, "node5", "node1");
     recover(demo, "node5", "node1");
@@ -96,7 +98,7 @@ pub(super) fn eviction_resumes_after_all_nodes_were_not_ready(demo: &mut Demo) {
         demo.sh(node, "systemctl start kubelet");
     }
     demo.wait_until_healthy();
-    pods_leave_a_lost_worker(demo);
+    pods_fail_over_from_a_lost_worker(demo);
 }
 
 /// The slowest case: the new leader of the controller manager starts a new grace period.
@@ -104,9 +106,9 @@ pub(super) fn losing_the_leader_evicts_only_its_own_pods(demo: &mut Demo) {
     let holder =
         demo.kubectl("node1", "-n kube-system get lease kube-controller-manager -o jsonpath={.spec.holderIdentity}");
     // The identity starts with the host name.
-    let is_leader = |master: &&str| holder.starts_with(&format!("{}_", demo.sh(master, "uname -n").trim()));
+    let is_leader = |control_node: &&str| holder.starts_with(&format!("{}_", demo.sh(control_node, "uname -n").trim()));
     let leader = MASTERS.into_iter().find(is_leader).unwrap_or_else(|| panic!("unknown leader {holder}"));
-    let other = MASTERS.into_iter().find(|master| *master != leader).unwrap();
+    let other = MASTERS.into_iter().find(|control_node| *control_node != leader).unwrap();
     start_on(demo, leader);
     let web = |demo: &Demo| demo.kubectl(other, "get pods -l app=web -o name");
     let before = web(demo);
@@ -165,65 +167,65 @@ fn a_volume_never_has_writers_on_two_nodes() {
         + "  storage: { glusterfs: { systemDisk: true } }\n";
     let mut demo = Demo::with_kubernetes("e2e-kube-fencing", (&file, "node3"), 3, &["1.34.3"], Release::Bookworm);
     demo.create("node1", include_str!("writer.yaml"));
-    let running = |demo: &Demo, master: &str, except: &str| {
+    let await_running = |demo: &Demo, control_node: &str, except: &str| {
         eventually("both pods run", 2 * LIMIT, || {
-            ["writer", "stateful"].iter().all(|app| ready_on(demo, master, app).iter().any(|node| node != except))
+            ["writer", "stateful"].iter().all(|app| ready_on(demo, control_node, app).iter().any(|node| node != except))
         });
-        ready_on(demo, master, "writer").remove(0)
+        ready_on(demo, control_node, "writer").remove(0)
     };
-    let another_than = |node: &str| MASTERS.into_iter().find(|master| *master != node).unwrap();
-    let first = running(&demo, "node1", "");
-    let witness = another_than(&first);
+    let other_node = |node: &str| MASTERS.into_iter().find(|control_node| *control_node != node).unwrap();
+    let first = await_running(&demo, "node1", "");
+    let observer = other_node(&first);
     assert!(
         demo.run(&["node", "fence", &first, "--yes"]).expect(1).stderr.says(msg!("note-kubernetes-fence-reachable"))
     );
 
     // The worst partition: the node loses Kubernetes, but can still write to the storage.
-    let wall =
+    let block_api =
         "table ip wall { chain out { type filter hook output priority 0; tcp dport 6443 reject with tcp reset; }; }";
-    demo.sh(&first, &format!("echo '{wall}' | nft -f -"));
+    demo.sh(&first, &format!("echo '{block_api}' | nft -f -"));
     await_unfenced(&demo, &first);
     eventually("the replacement cannot mount the volume", LIMIT, || {
-        demo.kubectl(witness, "get events --field-selector reason=FailedMount")
+        demo.kubectl(observer, "get events --field-selector reason=FailedMount")
             .lines()
             .filter(|line| line.contains("pod/writer-"))
             .any(|line| {
                 let pod = line.split_whitespace().find(|word| word.starts_with("pod/")).unwrap();
-                demo.try_sh(witness, &format!("kubectl get {pod} -o jsonpath={{.status.phase}}")).1 == "Pending"
+                demo.try_sh(observer, &format!("kubectl get {pod} -o jsonpath={{.status.phase}}")).1 == "Pending"
             })
     });
     // Several rounds of the node daemon and retries of the kubelet must not start it.
     std::thread::sleep(Duration::from_secs(15));
-    assert_still_writing(&demo, witness);
-    assert_eq!(writers(&demo, witness), [first.as_str()]);
+    assert_still_writing(&demo, observer);
+    assert_eq!(writers(&demo, observer), [first.as_str()]);
 
     // The node stops its pods when it returns, and releases the volumes itself.
     demo.sh(&first, "nft delete table ip wall");
-    let second = running(&demo, witness, &first);
+    let second = await_running(&demo, observer, &first);
     demo.wait_until_healthy();
-    assert_still_writing(&demo, witness);
-    assert_eq!(writers(&demo, witness), [first.as_str(), &second]);
+    assert_still_writing(&demo, observer);
+    assert_eq!(writers(&demo, observer), [first.as_str(), &second]);
 
     // The old writer may still have existed when the StatefulSet's pod was scheduled.
-    if ready_on(&demo, witness, "stateful") != [second.as_str()] {
-        demo.kubectl(witness, "delete pod stateful-0");
-        running(&demo, witness, &first);
+    if ready_on(&demo, observer, "stateful") != [second.as_str()] {
+        demo.kubectl(observer, "delete pod stateful-0");
+        await_running(&demo, observer, &first);
     }
 
     // An unreachable node keeps its volumes until the operator confirms that it is off.
-    let witness = another_than(&second);
+    let observer = other_node(&second);
     demo.lab.cut(Cut::Host(second.clone())).unwrap();
     await_unfenced(&demo, &second);
     demo.lab.kill(&second).and_then(|()| demo.lab.heal()).unwrap();
-    assert_eq!(writers(&demo, witness), [first.as_str(), &second]);
+    assert_eq!(writers(&demo, observer), [first.as_str(), &second]);
     demo.run(&["node", "fence", &second, "--yes"]).expect(0);
-    let third = running(&demo, witness, &second);
-    let taints = |demo: &Demo| demo.kubectl(witness, &format!("get node {second} -o jsonpath={{.spec.taints}}"));
+    let third = await_running(&demo, observer, &second);
+    let taints = |demo: &Demo| demo.kubectl(observer, &format!("get node {second} -o jsonpath={{.spec.taints}}"));
     assert!(taints(&demo).contains("out-of-service"));
 
     demo.lab.start(&second).unwrap();
     demo.wait_until_healthy();
     eventually("the fence is lifted", LIMIT, || !taints(&demo).contains("out-of-service"));
-    assert_still_writing(&demo, witness);
-    assert_eq!(writers(&demo, witness), [first, second, third]);
+    assert_still_writing(&demo, observer);
+    assert_eq!(writers(&demo, observer), [first, second, third]);
 }

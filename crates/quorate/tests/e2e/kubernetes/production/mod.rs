@@ -33,7 +33,7 @@ fn a_cluster_is_upgraded_loses_a_node_and_is_restored() {
         &[
             ("encryption", controlplane::secrets_are_encrypted),
             ("upgrade", upgrade::a_minor_upgrade_serves_requests),
-            ("lost-worker", failover::pods_leave_a_lost_worker),
+            ("lost-worker", failover::pods_fail_over_from_a_lost_worker),
             ("key-rotation", controlplane::a_snapshot_from_before_a_key_rotation_is_restored),
         ],
     );
@@ -46,7 +46,7 @@ fn site_settings_take_effect_or_are_rolled_back() {
         &[
             ("audit", controlplane::requests_are_audited_and_debug_endpoints_are_closed),
             ("kubelet-certificates", nodes::kubelet_certificates_are_verified),
-            ("kubeconfigs", nodes::kubeconfigs_are_revoked_one_by_one),
+            ("kubeconfigs", nodes::kubeconfigs_are_revoked_individually),
             ("node-settings", nodes::settings_and_manifests_follow_the_file),
             ("registries", runtime::pods_use_private_registries),
             ("wrong-kubelet-setting", nodes::a_wrong_kubelet_setting_is_rolled_back),
@@ -63,7 +63,7 @@ fn workloads_are_monitored_and_fail_over() {
         &[
             ("placement", placement::status_and_ok_to_stop_report_pods),
             ("forwarding", network::forwarding_survives_sysctl_conf),
-            ("firewall", network::a_firewall_between_pods_is_named_and_opened),
+            ("firewall", network::a_firewall_between_pods_is_reported_and_opened),
             ("drill", failover::a_drill_covers_workloads),
             ("lost-leader", failover::losing_the_leader_evicts_only_its_own_pods),
             ("after-disruption", failover::eviction_resumes_after_all_nodes_were_not_ready),
@@ -71,7 +71,7 @@ fn workloads_are_monitored_and_fail_over() {
     );
 }
 
-/// Deploys the first version from a bundle with all of them.
+/// Deploys the first of `versions` from a bundle that contains all of them.
 fn deploy(versions: &[&str]) -> Demo {
     if let Some(file) = env::var_os("RESUME") {
         let lab = LabGuard::resume(LAB).unwrap();

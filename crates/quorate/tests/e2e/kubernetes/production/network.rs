@@ -7,7 +7,7 @@ use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
 const NODE: &str = "node5";
-/// It replaces only its own table: `flush ruleset` would also delete the rules of kube-proxy.
+/// Replaces only its own table: `flush ruleset` would also delete the rules of kube-proxy.
 const RULES: &str = "table inet hardened
 delete table inet hardened
 table inet hardened {
@@ -16,8 +16,8 @@ table inet hardened {
   }
 }
 ";
-/// `status` cannot find this rule, because it evaluates only the input and forward hooks. The sender gets the same error as
-/// from a closed port.
+/// `status` cannot find this rule, because it evaluates only the input and forward hooks. The sender gets the same
+/// error as from a closed port.
 const REJECTS_EARLY: &str = "nft 'add table ip early; add chain ip early in { type filter hook prerouting priority -150; }; \
     add rule ip early in iifname != quorate0 ip saddr 10.244.0.0/16 tcp flags syn reject'";
 
@@ -36,7 +36,7 @@ fn network_faults(demo: &Demo, healthy: u64) -> Vec<String> {
     check["notes"].as_array().unwrap().iter().map(fault).collect()
 }
 
-pub(super) fn a_firewall_between_pods_is_named_and_opened(demo: &mut Demo) {
+pub(super) fn a_firewall_between_pods_is_reported_and_opened(demo: &mut Demo) {
     network_faults(demo, 5);
     demo.sh(NODE, REJECTS_EARLY);
     assert_eq!(network_faults(demo, 4), ["node5 kubernetes-pods-isolated"]);

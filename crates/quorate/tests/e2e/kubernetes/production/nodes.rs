@@ -12,11 +12,11 @@ use crate::support::{Demo, eventually};
 const MANIFESTS: &str = include_str!("manifests.yaml");
 const PASSWORD: &str = "correct-horse";
 
-fn get(demo: &Demo, words: &str) -> Value {
-    serde_json::from_str(&demo.kubectl("node1", &format!("get {words}"))).unwrap()
+fn get(demo: &Demo, args: &str) -> Value {
+    serde_json::from_str(&demo.kubectl("node1", &format!("get {args}"))).unwrap()
 }
 
-/// By the CA that pods have, as metrics-server checks it, and by the API server.
+/// Verifies the kubelet's certificate with the pods' CA, as metrics-server does, and through the API server.
 pub(in crate::kubernetes) fn serves_a_verified_certificate(demo: &Demo, node: &str) {
     let ca = "kubectl get configmap kube-root-ca.crt -o 'jsonpath={.data.ca\\.crt}' > /root/pods-ca.crt";
     let connect = format!(
@@ -48,14 +48,14 @@ END"#,
         demo.try_sh("node5", &format!("sleep 1; test -e {current} && sleep 1")).0 == 0
     });
     serves_a_verified_certificate(demo, "node5");
-    // The approver has seen it, because it is older than the request that was approved.
+    // The approver has seen the forged request, because it is older than the approved one.
     assert_eq!(get(demo, "csr a-forged -o json")["status"]["conditions"], Value::Null);
     demo.kubectl("node1", "delete csr a-forged");
 }
 
 pub(super) fn settings_and_manifests_follow_the_file(demo: &mut Demo) {
     let (plain, manifest) = ("name: node5,", demo.directory().join("site.yaml"));
-    let marked =
+    let labelled =
         "name: node5, labels: { disk: ssd }, taints: ['dedicated=build:PreferNoSchedule'], failureDomain: { zone: a },";
     let node = |demo: &Demo| get(demo, "node node5 -o json");
     let taints = |node: &Value| {
@@ -65,7 +65,7 @@ pub(super) fn settings_and_manifests_follow_the_file(demo: &mut Demo) {
     let size = |demo: &Demo| get(demo, "-n site widget first -o json")["spec"]["size"].take();
     demo.kubectl("node1", "label node node5 foreign=yes && kubectl taint node node5 foreign:PreferNoSchedule");
     fs::write(&manifest, MANIFESTS).unwrap();
-    demo.edit(plain, marked);
+    demo.edit(plain, labelled);
     demo.set_platform("kubelet", "{ maxPods: 150, systemReserved: { memory: 64Mi } }");
     demo.set_platform("manifests", "[site.yaml]");
     let output = format!("{:?} {:?}", demo.run(&["plan", "--json"]), demo.settles(&["apply", "--yes"]));
@@ -87,7 +87,7 @@ pub(super) fn settings_and_manifests_follow_the_file(demo: &mut Demo) {
     demo.settles(&["apply", "--yes"]);
     assert_eq!(size(demo), 2);
 
-    demo.edit(marked, plain);
+    demo.edit(labelled, plain);
     demo.unset_platform("kubelet");
     demo.unset_platform("manifests");
     demo.settles(&["apply", "--yes"]);
@@ -117,20 +117,19 @@ pub(super) fn a_wrong_kubelet_setting_is_rolled_back(demo: &mut Demo) {
     assert_eq!(others(demo), before.1);
 }
 
-pub(super) fn kubeconfigs_are_revoked_one_by_one(demo: &mut Demo) {
+pub(super) fn kubeconfigs_are_revoked_individually(demo: &mut Demo) {
     let demo = &*demo;
     let create = |user: &str, access: &[&str]| {
         let text = demo.run(&[&["kubeconfig", "--user", user], access].concat()).expect(0).stdout;
         demo.lab.exec_with_stdin("node1", &["tee", &format!("/root/{user}.conf")], text.as_bytes()).unwrap();
     };
-    let may = |user: &str, words: &str| {
-        demo.try_sh("node1", &format!("kubectl --kubeconfig /root/{user}.conf {words}")).0 == 0
-    };
+    let is_allowed =
+        |user: &str, args: &str| demo.try_sh("node1", &format!("kubectl --kubeconfig /root/{user}.conf {args}")).0 == 0;
     let list = || demo.run(&["kubeconfig", "--list", "--json"]).expect(0).json().as_array().unwrap().clone();
     create("alice", &["--role", "view", "--namespace", "default"]);
     create("bob", &["--role", "cluster-admin", "--days", "1"]);
-    assert!(may("alice", "get pods") && may("bob", "get nodes"));
-    assert!(!may("alice", "get secrets") && !may("alice", "-n kube-system get pods"));
+    assert!(is_allowed("alice", "get pods") && is_allowed("bob", "get nodes"));
+    assert!(!is_allowed("alice", "get secrets") && !is_allowed("alice", "-n kube-system get pods"));
     let unknown = demo.run(&["kubeconfig", "--user", "carol", "--role", "veiw"]);
     assert!(unknown.code != 0 && unknown.stdout.is_empty(), "{unknown:?}");
     let grants = list();
@@ -140,10 +139,10 @@ pub(super) fn kubeconfigs_are_revoked_one_by_one(demo: &mut Demo) {
     let binding = format!("rolebinding quorate:kubeconfig:{id}");
     let mut saved = get(demo, &format!("{binding} -o json"));
     demo.run(&["kubeconfig", "--revoke", id]).expect(0);
-    assert!(!may("alice", "get pods") && may("bob", "get nodes"));
+    assert!(!is_allowed("alice", "get pods") && is_allowed("bob", "get nodes"));
     assert_eq!(list(), grants[1..]);
 
-    // The binding returns, as it does when an earlier snapshot is restored.
+    // Recreates the binding, as restoring an earlier snapshot does.
     saved["metadata"]
         .as_object_mut()
         .unwrap()
@@ -152,5 +151,5 @@ pub(super) fn kubeconfigs_are_revoked_one_by_one(demo: &mut Demo) {
     eventually("the revocation is enforced again", LIMIT, || {
         demo.kubectl("node1", &format!("get {binding} --ignore-not-found; sleep 1")).is_empty()
     });
-    assert!(!may("alice", "get pods"));
+    assert!(!is_allowed("alice", "get pods"));
 }

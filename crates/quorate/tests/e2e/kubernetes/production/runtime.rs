@@ -5,7 +5,7 @@ use std::fs;
 use crate::kubernetes::site::LIMIT;
 use crate::support::{Demo, eventually};
 
-/// It must survive JSON and a terminal.
+/// Contains characters that need escaping in JSON and in a terminal.
 const PASSWORD: &str = r#"s3cret-of-ci "\ $x"#;
 
 /// Starts the registries of `registries.sh` on a node with containerd 2, and returns their addresses and the value of
@@ -46,8 +46,8 @@ pub(super) fn pods_use_private_registries(demo: &mut Demo) {
 
     demo.set_platform("registries", &entries);
     let secret = PASSWORD.split(' ').next().unwrap();
-    let shown = format!("{:?}{:?}", demo.run(&["plan", "--json"]), demo.settles(&["apply", "--yes"]));
-    assert!(shown.contains("config.json") && !shown.contains(secret), "{shown}");
+    let output = format!("{:?}{:?}", demo.run(&["plan", "--json"]), demo.settles(&["apply", "--yes"]));
+    assert!(output.contains("config.json") && !output.contains(secret), "{output}");
     demo.assert_plan_is_empty();
     start_pods();
     let (code, _) = demo.try_sh("node1", "kubectl wait --for=condition=Ready pods -l app=private --timeout=120s");

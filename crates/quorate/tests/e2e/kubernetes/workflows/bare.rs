@@ -25,7 +25,7 @@ fn deployed(lab: &str, example: &str, nodes: &[&str], release: Release) -> Demo 
     demo
 }
 
-/// Debian 11's C library is too old for the image's programs.
+/// Debian 11's C library is too old for the image's binaries.
 #[test]
 fn the_example_survives_the_loss_of_a_control_plane_node() {
     let demo = deployed("e2e-kube-bare", PACKAGED, &NODES, Release::Bullseye);
@@ -52,13 +52,14 @@ fn pods_keep_running_while_the_runtime_changes_to_the_image_and_back() {
     demo.start_pods();
     // Excludes the children that handle a single request.
     let processes = || demo.sh("node1", "pgrep -x httpd -P $(pgrep -d, '^sh$|containerd-shim')");
-    for (source, place) in [(&*image(), "/opt/quorate/"), ("packages", "/usr/bin/")] {
+    for (source, directory) in [(&*image(), "/opt/quorate/"), ("packages", "/usr/bin/")] {
         eventually("both servers run", LIMIT, || processes().lines().count() == 2);
         let before = processes();
         demo.settles(&["apply", "--yes", "--engines", source]);
         demo.assert_plan_is_empty();
         assert!(
-            demo.sh("node1", "readlink /proc/$(systemctl show -p MainPID --value containerd)/exe").starts_with(place)
+            demo.sh("node1", "readlink /proc/$(systemctl show -p MainPID --value containerd)/exe")
+                .starts_with(directory)
         );
         assert_eq!(processes(), before);
         demo.kubectl("node1", "delete pods --all --now");

@@ -31,15 +31,15 @@ const CONTROL_PLANE_CERTIFICATES: [(&str, (&str, &str)); 4] = [
 ];
 
 fn certificate_statuses(demo: &Demo, from: &str, pem: &str, (port, path): (&str, &str)) -> [String; 2] {
-    ["node2", "node3"].map(|master| {
-        let ask = ["python3", "-", pem, &demo.address(master), port, path];
-        demo.lab.exec_with_stdin(from, &ask, ASK.as_bytes()).unwrap().stdout.trim().to_owned()
+    ["node2", "node3"].map(|node| {
+        let probe = ["python3", "-", pem, &demo.address(node), port, path];
+        demo.lab.exec_with_stdin(from, &probe, ASK.as_bytes()).unwrap().stdout.trim().to_owned()
     })
 }
 
 /// The HTTP status that each API server returns for a token.
 fn token_statuses(demo: &Demo, token: &str) -> [String; 2] {
-    let ask = format!(
+    let probe = format!(
         "import http.client, ssl, sys
 connection = http.client.HTTPSConnection(sys.argv[1], 6443, context=ssl._create_unverified_context())
 connection.request('GET', '{}', headers={{'Authorization': 'Bearer {token}'}})
@@ -47,35 +47,35 @@ print(connection.getresponse().status, end='')",
         API.1
     );
     ["node2", "node3"]
-        .map(|master| demo.lab.exec("node4", &["python3", "-c", &ask, &demo.address(master)]).unwrap().stdout)
+        .map(|node| demo.lab.exec("node4", &["python3", "-c", &probe, &demo.address(node)]).unwrap().stdout)
 }
 
 /// Whether a kubelet and a pod would trust an API server with this certificate.
 fn is_trusted_as_api_server(demo: &Demo, pem: &str) -> [bool; 2] {
     demo.lab.exec_with_stdin("node4", &["tee", "/root/server"], pem.as_bytes()).unwrap();
-    let of_pod = "$(ls -d /proc/$(pidof -s kube-proxy)/root/var/run/secrets/kubernetes.io/serviceaccount/ca.crt)";
-    ["/etc/kubernetes/pki/ca.crt", of_pod].map(|trusted| {
-        let said = demo.try_sh("node4", &format!("openssl verify -CAfile {trusted} /root/server 2>&1")).1;
-        assert!(said.contains("OK") || said.contains("verification failed"), "{said}");
-        said.contains("OK")
+    let pod_ca = "$(ls -d /proc/$(pidof -s kube-proxy)/root/var/run/secrets/kubernetes.io/serviceaccount/ca.crt)";
+    ["/etc/kubernetes/pki/ca.crt", pod_ca].map(|trusted| {
+        let output = demo.try_sh("node4", &format!("openssl verify -CAfile {trusted} /root/server 2>&1")).1;
+        assert!(output.contains("OK") || output.contains("verification failed"), "{output}");
+        output.contains("OK")
     })
 }
 
-/// Runs a command under load. A rejection of the kubeconfig that it revokes counts as a response.
-fn run_without_outage(demo: &Demo, words: &[&str]) -> String {
+/// Runs a command under load. The command revokes the clients' kubeconfig, so a rejection counts as a response.
+fn run_without_outage(demo: &Demo, args: &[&str]) -> String {
     let (write, address) = (demo.api_answer(), demo.web_at("node4"));
     let is_refused =
         |note: wire::Note| ["status=401", "invalid peer certificate"].iter().any(|it| note.to_string().contains(it));
-    let former = demo.api_answer();
+    let old_credentials = demo.api_answer();
     let requests =
         [Requests::start(move || write().err().is_none_or(is_refused)), Requests::start(move || web(address))];
-    let said = demo.settles(words).stdout;
+    let output = demo.settles(args).stdout;
     let gaps = requests.map(Requests::longest_gap);
-    println!("{words:?}: no answer of the API, and no page, for {gaps:.2?}");
+    println!("{args:?}: no answer of the API, and no page, for {gaps:.2?}");
     assert!(gaps.iter().all(|gap| *gap <= FAILOVER));
-    assert!(former().is_err_and(is_refused) && demo.api_write()());
+    assert!(old_credentials().is_err_and(is_refused) && demo.api_write()());
     demo.assert_plan_is_empty();
-    said
+    output
 }
 
 #[test]
@@ -90,20 +90,20 @@ fn the_certificates_of_removed_nodes_are_rejected() {
 
     demo.sh("node5", "cp -L /var/lib/kubelet/pki/kubelet-client-current.pem /root/copy");
     assert_eq!(certificate_statuses(&demo, "node5", "/root/copy", API), ["200"; 2]);
-    let said =
+    let output =
         run_without_outage(&demo, &["node", "replace", "node5", &format!("node7={}", demo.address("node7")), "--yes"]);
     assert!(
-        said.says(msg!("note-kubernetes-authorities-go")) && !said.says(msg!("note-kubernetes-tokens-go")),
-        "{said}"
+        output.says(msg!("note-kubernetes-authorities-go")) && !output.says(msg!("note-kubernetes-tokens-go")),
+        "{output}"
     );
     assert_eq!(certificate_statuses(&demo, "node5", "/root/copy", API), ["401"; 2]);
     assert_eq!(demo.invocation("node2", "quorate-kube-etcd"), etcd, "a worker knows nothing of it");
 
-    let copied =
+    let copy_statuses =
         |n: usize| certificate_statuses(&demo, "node1", &format!("/root/copy{n}"), CONTROL_PLANE_CERTIFICATES[n].1);
     for (n, (stem, _)) in CONTROL_PLANE_CERTIFICATES.iter().enumerate() {
         demo.sh("node1", &format!("cat {stem}.crt {stem}.key > /root/copy{n}"));
-        assert_eq!(copied(n), ["200"; 2], "{stem}");
+        assert_eq!(copy_statuses(n), ["200"; 2], "{stem}");
     }
     let token = demo.kubectl("node2", "-n kube-system create token coredns").trim().to_owned();
     let server = demo.sh("node1", "cat /etc/kubernetes/pki/apiserver.crt");
@@ -118,8 +118,8 @@ fn the_certificates_of_removed_nodes_are_rejected() {
         run_without_outage(&demo, &["node", "replace", "node1", &successor, "--yes"])
             .says(msg!("note-kubernetes-tokens-go"))
     );
-    let are_refused = || {
-        assert_eq!([0, 1, 2, 3].map(copied), [["401"; 2], ["401"; 2], ["401"; 2], ["0"; 2]]);
+    let assert_rejected = || {
+        assert_eq!([0, 1, 2, 3].map(copy_statuses), [["401"; 2], ["401"; 2], ["401"; 2], ["0"; 2]]);
         assert_eq!(
             (token_statuses(&demo, &token), is_trusted_as_api_server(&demo, &server)),
             (["401"; 2].map(String::from), [false; 2])
@@ -127,28 +127,28 @@ fn the_certificates_of_removed_nodes_are_rejected() {
         let published = "-n kube-system get configmap extension-apiserver-authentication -o yaml | grep -c BEGIN";
         assert_eq!(demo.kubectl("node2", published), "2\n");
     };
-    are_refused();
+    assert_rejected();
     assert_eq!(pods(), before);
     demo.kubectl("node6", "logs deployment/web");
-    the_new_ca_signs_for_kubelets(&demo);
+    the_new_ca_signs_kubelet_certificates(&demo);
 
     demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
-    are_refused();
+    assert_rejected();
     demo.pods_answer("node2", &["node4"]);
 }
 
-fn the_new_ca_signs_for_kubelets(demo: &Demo) {
+fn the_new_ca_signs_kubelet_certificates(demo: &Demo) {
     let request = r#"cd /root; openssl req -new -newkey rsa:2048 -nodes -keyout asked.key -subj /O=system:nodes/CN=system:node:node2 -out csr
 kubectl --kubeconfig /etc/kubernetes/kubelet.conf create -f - <<END
 { "apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest", "metadata": { "name": "asked" },
   "spec": { "request": "$(base64 -w0 csr)", "signerName": "kubernetes.io/kube-apiserver-client-kubelet", "usages": ["digital signature", "client auth"] } }
 END"#;
     demo.sh("node2", request);
-    let keep =
+    let save_certificate =
         "cd /root; kubectl get csr asked -o jsonpath={.status.certificate} | base64 -d | cat - asked.key > asked";
     eventually("it is signed", LIMIT, || {
         std::thread::sleep(Duration::from_secs(1));
-        demo.sh("node2", &format!("{keep}; cat asked")).contains("CERTIFICATE")
+        demo.sh("node2", &format!("{save_certificate}; cat asked")).contains("CERTIFICATE")
     });
     assert_eq!(certificate_statuses(demo, "node2", "/root/asked", API), ["200"; 2]);
 }

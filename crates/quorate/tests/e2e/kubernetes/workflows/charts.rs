@@ -45,7 +45,7 @@ fn checks_console(demo: &Demo) -> bool {
 }
 
 #[test]
-fn rancher_2_gets_its_ca_and_the_virtual_ip() {
+fn rancher_2_handover_provides_a_ca_and_exposes_the_console_at_the_vip() {
     let file = format!("{ONE_HOST}  platform: {{ kind: rancher, version: 2.15.0, kubernetes: {VERSION} }}\n");
     let (demo, steps) = handed_over("e2e-kube-rancher", &file);
     let password = value(&generated(&demo, "rancher-values.yaml"), "bootstrapPassword: ");
@@ -69,7 +69,7 @@ fn rancher_2_gets_its_ca_and_the_virtual_ip() {
 }
 
 #[test]
-fn rainbond_6_gets_its_ports_its_runtime_and_its_database() {
+fn rainbond_6_handover_provides_free_ports_a_runtime_and_a_database() {
     let rest = format!(
         "    - {{ name: platform, vip: 10.88.0.101, portsBy: platform, ports: [7070] }}
     - {{ name: database, vip: 10.88.0.102 }}

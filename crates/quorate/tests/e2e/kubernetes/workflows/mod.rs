@@ -1,4 +1,4 @@
-//! The Kubernetes lifecycle: adding and removing hosts, upgrades and certificate expiry. Only for proof runs.
+//! The Kubernetes lifecycle: adding and removing hosts, upgrades and certificate expiry. Only in full suites.
 
 mod bare;
 mod ca_rotation;
@@ -29,23 +29,23 @@ pub(super) fn without(hosts: &[&str]) -> String {
 }
 
 pub(super) fn remove_hosts(file: &str, hosts: &[&str]) -> String {
-    let stays = |line: &&str| !hosts.iter().any(|host| line.contains(&format!("name: {host},")));
-    file.lines().filter(stays).map(|line| format!("{line}\n")).collect()
+    let is_kept = |line: &&str| !hosts.iter().any(|host| line.contains(&format!("name: {host},")));
+    file.lines().filter(is_kept).map(|line| format!("{line}\n")).collect()
 }
 
 /// Uses the oldest supported release, which stores service account tokens in Secrets.
-fn with_database(not: &[&str]) -> String {
+fn with_database(excluded: &[&str]) -> String {
     let database = "    - { name: database, vip: 10.88.0.101 }\n  database: { replication: {}, backup: { to: { directory: { path: /srv/backup } } }, schemas: [{ name: platform }] }\n\n  platform:";
-    without(not)
+    without(excluded)
         .replace("[control]", "[control, database]")
         .replace("\n  platform:", database)
         .replace("1.29.4", "1.20.3")
 }
 
 #[track_caller]
-pub(super) fn refused(demo: &Demo, words: &[&str], because: impl Into<Expected>) {
-    let ended = demo.run(words);
-    assert!([1, 2].contains(&ended.code) && (ended.stdout.clone() + &ended.stderr).says(because), "{ended:?}");
+pub(super) fn refused(demo: &Demo, args: &[&str], reason: impl Into<Expected>) {
+    let result = demo.run(args);
+    assert!([1, 2].contains(&result.code) && (result.stdout.clone() + &result.stderr).says(reason), "{result:?}");
 }
 
 #[test]
@@ -94,36 +94,36 @@ fn control_plane_nodes_and_workers_are_added_replaced_and_removed() {
     demo.kubectl("node7", "delete pod bare --now");
     demo.settles(&["node", "replace", "node2", &format!("node8={}18", demo.prefix()), "--yes", "--keep-authorities"]);
     demo.settles(&["node", "remove", "node5", "--yes", "--keep-authorities"]);
-    let left = ["node3", "node4", "node6", "node7", "node8"];
-    assert_eq!(demo.nodes("node7"), left.map(|node| format!("{node} Ready v1.30.3")));
-    demo.pods_answer("node7", &left);
+    let remaining = ["node3", "node4", "node6", "node7", "node8"];
+    assert_eq!(demo.nodes("node7"), remaining.map(|node| format!("{node} Ready v1.30.3")));
+    demo.pods_answer("node7", &remaining);
     demo.assert_plan_is_empty();
 
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     for host in ["node2", "node3", "node5"] {
-        let left = "pgrep -l 'kube|containerd|coredns'; find /etc/kubernetes /usr/local/lib/quorate-kubernetes -type f; ip route show proto 113";
-        assert_eq!(demo.try_sh(host, left).1, "", "{host}");
+        let find_leftovers = "pgrep -l 'kube|containerd|coredns'; find /etc/kubernetes /usr/local/lib/quorate-kubernetes -type f; ip route show proto 113";
+        assert_eq!(demo.try_sh(host, find_leftovers).1, "", "{host}");
     }
     demo.sh("node3", "test -d /var/lib/quorate-kube-etcd/quorate/member");
 }
 
 #[test]
-fn versions_and_certificates_change_under_requests() {
+fn versions_and_certificates_change_without_an_outage() {
     let file = PACKAGED
         .replace("1.29.4 }", "1.29.4, drainSeconds: 40, backup: { to: { directory: { path: /srv/backup } } } }");
     let demo = Demo::with_kubernetes("e2e-kube-upgrade", (&file, "node4"), 5, &["1.29.4", "1.30.3"], Release::Bookworm);
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);
-    let mut written = "1.29.4";
-    for (version, because) in [
+    let mut current = "1.29.4";
+    for (version, reason) in [
         ("1.28.9", msg!("note-kubernetes-skew", why = "back")),
         ("1.31.4", msg!("note-kubernetes-skew", why = "jump", next = 30)),
         ("1.30.99", msg!("note-kubernetes-unfetched").or(msg!("note-kubernetes-unpulled"))),
     ] {
-        demo.edit(std::mem::replace(&mut written, version), version);
-        refused(&demo, &["apply", "--yes"], because);
+        demo.edit(std::mem::replace(&mut current, version), version);
+        refused(&demo, &["apply", "--yes"], reason);
     }
-    demo.edit(written, "1.30.3");
+    demo.edit(current, "1.30.3");
     // Five hosts that unpack images at once would starve the control plane on two cores.
     assert!([0, 3].contains(&demo.run(&["apply", "--yes", "--only", "containerd"]).code));
     demo.sh("node3", "mv /srv/backup /srv/gone");
@@ -157,7 +157,7 @@ fn versions_and_certificates_change_under_requests() {
     a_snapshot_precedes_the_upgrade(&demo);
     disruption_budgets_are_respected(&demo);
     certificates_are_renewed(&demo);
-    apply_renews_before_the_node_daemon(&demo);
+    apply_renews_certificates_before_the_node_daemon_does(&demo);
     etcd_is_upgraded_after_a_snapshot(&demo);
 }
 
@@ -166,26 +166,27 @@ fn a_snapshot_precedes_the_upgrade(demo: &Demo) {
     let [before, now] = ["before", "now"].map(|name| demo.directory().join(name).display().to_string());
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", listed[0]["name"].as_str().unwrap(), &before]).expect(0);
     demo.run(&["snapshot", "save", "--kubernetes", &now]).expect(0);
-    let asked = |file: &str| demo.run(&["snapshot", "restore", "--kubernetes", "--replace", file]).expect(2).stdout;
-    assert!(asked(&before).says(msg!("note-snapshot-other-minor", of = "1.29", runs = "1.30")));
-    assert!(!asked(&now).says(msg!("note-snapshot-other-minor")));
+    let preview = |file: &str| demo.run(&["snapshot", "restore", "--kubernetes", "--replace", file]).expect(2).stdout;
+    assert!(preview(&before).says(msg!("note-snapshot-other-minor", of = "1.29", runs = "1.30")));
+    assert!(!preview(&now).says(msg!("note-snapshot-other-minor")));
 }
 
 fn etcd_is_upgraded_after_a_snapshot(demo: &Demo) {
     crate::changes::upgrade::offer_newer_packages(demo, crate::support::HOSTS);
-    let kept = || demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json().as_array().unwrap().len();
-    let members = || MASTERS.map(|master| demo.invocation(master, "quorate-kube-etcd"));
-    let (before, writes) = ((kept(), members()), Requests::start(demo.api_write()));
+    let snapshot_count =
+        || demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json().as_array().unwrap().len();
+    let members = || MASTERS.map(|node| demo.invocation(node, "quorate-kube-etcd"));
+    let (before, writes) = ((snapshot_count(), members()), Requests::start(demo.api_write()));
     demo.settles(&["upgrade", "--yes"]);
     let gap = writes.longest_gap();
     println!("newer etcd: no write for {gap:.2?}");
-    assert!(gap <= FAILOVER && kept() > before.0);
-    assert!(members().iter().zip(&before.1).all(|(now, was)| now != was), "a member runs the former version");
+    assert!(gap <= FAILOVER && snapshot_count() > before.0);
+    assert!(members().iter().zip(&before.1).all(|(now, old)| now != old), "a member runs the former version");
 }
 
 fn disruption_budgets_are_respected(demo: &Demo) {
     let pods = || demo.kubectl("node1", "get pods -o wide --no-headers");
-    // The upgrade has drained it last, and the other worker is the only bootstrap host.
+    // The upgrade drained this worker last, and the other worker is the only bootstrap host.
     let worker = "node5";
     demo.kubectl("node1", "cordon node4 && kubectl delete pods -l app=web && kubectl rollout status deployment/web && kubectl uncordon node4");
     let state = || demo.nodes("node1").into_iter().find(|row| row.starts_with(worker)).unwrap();
@@ -229,19 +230,19 @@ const EXPIRING: &str = r#"for file in /etc/kubernetes/pki/*.crt /etc/quorate/kub
 done"#;
 
 fn certificates_are_renewed(demo: &Demo) {
-    MASTERS.iter().for_each(|master| demo.install(master, &["faketime"]));
-    let lasts = format!("openssl x509 -noout -checkend {}", 360 * 86_400);
-    let began = |master: &str| demo.try_sh(master, "pidof kube-apiserver").1;
+    MASTERS.iter().for_each(|node| demo.install(node, &["faketime"]));
+    let check_validity = format!("openssl x509 -noout -checkend {}", 360 * 86_400);
+    let api_server_pid = |node: &str| demo.try_sh(node, "pidof kube-apiserver").1;
     let alerts = Prometheus::watch(demo);
-    let (before, writes) = (MASTERS.map(began), Requests::start(demo.api_write()));
-    MASTERS.iter().for_each(|master| drop(demo.sh(master, AGE)));
+    let (before, writes) = (MASTERS.map(api_server_pid), Requests::start(demo.api_write()));
+    MASTERS.iter().for_each(|node| drop(demo.sh(node, AGE)));
     alerts.fires("KubernetesCertificate", &["KubernetesCertificate"]);
-    for (master, before) in MASTERS.into_iter().zip(before) {
-        let served = format!("openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | {lasts}");
+    for (node, before) in MASTERS.into_iter().zip(before) {
+        let served = format!("openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | {check_validity}");
         eventually("it has restarted with a new one", 2 * LIMIT, || {
-            ![before.as_str(), ""].contains(&began(master).as_str()) && demo.try_sh(master, &served).0 == 0
+            ![before.as_str(), ""].contains(&api_server_pid(node).as_str()) && demo.try_sh(node, &served).0 == 0
         });
-        eventually("none ends soon", LIMIT, || demo.sh(master, EXPIRING).is_empty());
+        eventually("none ends soon", LIMIT, || demo.sh(node, EXPIRING).is_empty());
     }
     demo.wait_until_healthy();
     let gap = writes.longest_gap();
@@ -253,7 +254,7 @@ fn certificates_are_renewed(demo: &Demo) {
     });
 }
 
-fn apply_renews_before_the_node_daemon(demo: &Demo) {
+fn apply_renews_certificates_before_the_node_daemon_does(demo: &Demo) {
     demo.sh("node2", &AGE.replace("358d", "265d").replace("700000", "9000000"));
     assert!(demo.sh("node2", EXPIRING).contains("apiserver.crt"));
     demo.wait_until_healthy();
@@ -263,7 +264,7 @@ fn apply_renews_before_the_node_daemon(demo: &Demo) {
 }
 
 #[test]
-fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
+fn a_full_kubernetes_etcd_does_not_block_database_failover() {
     let file = with_database(&["node4", "node5"]);
     let mut demo = Demo::with_kubernetes("e2e-kube-full", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);
     demo.start_pods();
@@ -290,8 +291,9 @@ fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
 }
 
 fn a_snapshot_is_restored(demo: &Demo) {
-    let [own, snapshot] = ["own", "kubernetes"].map(|name| demo.directory().join(name).display().to_string());
-    demo.run(&["snapshot", "save", &own]).expect(0);
+    let [cluster_snapshot, snapshot] =
+        ["own", "kubernetes"].map(|name| demo.directory().join(name).display().to_string());
+    demo.run(&["snapshot", "save", &cluster_snapshot]).expect(0);
     // This hour's snapshot may be older than the pods.
     demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl start quorate-binlogs");
     assert_eq!(demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json().as_array().unwrap().len(), 1);
@@ -299,7 +301,7 @@ fn a_snapshot_is_restored(demo: &Demo) {
     demo.kubectl("node1", "delete deployment,service web && kubectl create configmap later");
     refused(
         demo,
-        &["snapshot", "restore", "--replace", "--yes", "--kubernetes", &own],
+        &["snapshot", "restore", "--replace", "--yes", "--kubernetes", &cluster_snapshot],
         msg!("note-kubernetes-other-snapshot", of = "other"),
     );
     refused(demo, &["snapshot", "restore", "--replace", "--yes", &snapshot], "--kubernetes");
@@ -327,8 +329,8 @@ fn the_newest_config_format_runs_on_debian_13_with_a_custom_network_plugin() {
 
 fn a_snapshot_is_restored_under_new_cas(demo: &mut Demo) {
     let [snapshot, bundle] = ["kubernetes", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
-    let authority = || demo.sh("node1", "cat /etc/kubernetes/pki/ca.crt");
-    let former = authority();
+    let ca_cert = || demo.sh("node1", "cat /etc/kubernetes/pki/ca.crt");
+    let previous = ca_cert();
     // Without its `.pki` file, a snapshot is only accepted if it has no Secrets. The rotation purges deleted ones.
     eventually("no Secret is left", LIMIT, || demo.kubectl("node1", "get secrets -A -o name").is_empty());
     demo.settles(&["secret", "rotate", "--encryption-key", "--yes"]);
@@ -336,7 +338,7 @@ fn a_snapshot_is_restored_under_new_cas(demo: &mut Demo) {
     std::fs::remove_file(format!("{snapshot}.pki")).unwrap();
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
     demo.settles(&["apply", "--yes", "--from", &bundle]);
-    assert!(authority() != former && !demo.kubectl("node1", "get services").contains("web"));
+    assert!(ca_cert() != previous && !demo.kubectl("node1", "get services").contains("web"));
     // CoreDNS may not be ready before the reboot.
     let restored = demo.run(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     assert!(
@@ -344,7 +346,7 @@ fn a_snapshot_is_restored_under_new_cas(demo: &mut Demo) {
         "{restored:?}"
     );
     let published = || demo.kubectl("node1", "-n kube-system get configmap kube-root-ca.crt -o 'jsonpath={.data.*}'");
-    eventually("pods are given the new authority", LIMIT, || published() == authority());
+    eventually("pods are given the new authority", LIMIT, || published() == ca_cert());
     demo.lab.kill("node1").and_then(|()| demo.lab.start("node1")).unwrap();
     demo.wait_until_healthy();
     demo.pods_answer("node1", &["node1"]);
@@ -367,7 +369,7 @@ fn the_backups_restore_pods_and_cas_after_a_total_loss() {
     demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl start quorate-binlogs");
     assert_eq!(demo.try_sh("node3", "grep -rl 'PRIVATE KEY' /srv/backup").1, "");
     let name = demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json()[0]["name"].clone();
-    let former = demo.api_write();
+    let old_write = demo.api_write();
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
     for host in MASTERS {
         demo.sh(
@@ -377,8 +379,8 @@ fn the_backups_restore_pods_and_cas_after_a_total_loss() {
     }
     demo.sh("node1", NEWER_COREDNS);
     demo.settles(&["apply", "--yes", "--from", &bundle]);
-    let since = demo.api_write();
-    assert!(!former() && since());
+    let new_write = demo.api_write();
+    assert!(!old_write() && new_write());
 
     demo.run(&["snapshot", "save", "--kubernetes", &other]).expect(0);
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", name.as_str().unwrap(), &snapshot]).expect(0);
@@ -390,7 +392,7 @@ fn the_backups_restore_pods_and_cas_after_a_total_loss() {
     );
     demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     demo.pods_answer("node2", &MASTERS);
-    assert!(former() && !since());
+    assert!(old_write() && !new_write());
     assert_eq!(demo.secret_value("node2", "survivor"), secret);
     demo.assert_plan_is_empty();
 }

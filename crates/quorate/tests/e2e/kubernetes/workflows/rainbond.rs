@@ -42,22 +42,22 @@ fn the_charts_prerequisites_are_met() {
     demo.assert_plan_is_empty();
     let output = demo.directory().join("handover");
     // These hosts saturate two cores, so a probe of the single health check in `handover` can time out.
-    let mut said = String::new();
+    let mut steps = String::new();
     eventually("the cluster is handed over", LIMIT, || {
-        let ended = demo.run(&["handover", "--output", output.to_str().unwrap()]);
-        if [3, 4].contains(&ended.code) {
+        let result = demo.run(&["handover", "--output", output.to_str().unwrap()]);
+        if [3, 4].contains(&result.code) {
             std::thread::sleep(Duration::from_secs(2));
             return false;
         }
-        said = ended.expect(0).stdout;
+        steps = result.expect(0).stdout;
         true
     });
-    assert!(said.contains("helm install rainbond") && !said.contains("rke") && !said.contains("ssh-"), "{said}");
+    assert!(steps.contains("helm install rainbond") && !steps.contains("rke") && !steps.contains("ssh-"), "{steps}");
     let values = std::fs::read_to_string(output.join("values.yaml")).unwrap();
     let members: Vec<_> =
         values.lines().filter_map(|line| line.trim().strip_prefix("- \"")?.strip_suffix('"')).collect();
     let name = values.lines().find_map(|line| line.trim().strip_prefix("secretName: ")).unwrap();
-    let all_take_writes = || {
+    let write_to_all_members = || {
         let files = "for f in ca cert key; do kubectl -n rbd-system get secret $0 -o jsonpath={.data.$f-file} | base64 -d > $f; done";
         demo.sh("node2", &format!("cd /root; {}", files.replace("$0", name)));
         for member in &members {
@@ -68,7 +68,7 @@ fn the_charts_prerequisites_are_met() {
         }
     };
     assert_eq!(members.len(), MASTERS.len());
-    all_take_writes();
+    write_to_all_members();
     workers_reach_etcd_while_a_member_hangs(&demo);
     demo.edit("etcdProxy: true", "etcdProxy: grpc");
     demo.settles(&["apply", "--yes"]);
@@ -83,7 +83,7 @@ fn the_charts_prerequisites_are_met() {
 
     demo.kubectl("node1", &format!("-n rbd-system patch secret {name} -p '{{\"data\":{{\"key-file\":\"eA==\"}}}}'"));
     demo.settles(&["apply", "--yes"]);
-    all_take_writes();
+    write_to_all_members();
     demo.kubectl(
         "node1",
         &format!("-n rbd-system delete secret {name}; kubectl -n rbd-system create secret generic {name}"),
@@ -102,18 +102,20 @@ fn pods_that_mount_the_etcd_secret_get_the_rotated_ca() {
     let pod = json!({ "containers": [container], "terminationGracePeriodSeconds": 1, "volumes": [{ "name": "etcd", "secret": { "secretName": secret } }] });
     let labels = json!({ "app": "api" });
     let spec = json!({ "replicas": 2, "selector": { "matchLabels": labels }, "template": { "metadata": { "labels": labels }, "spec": pod } });
-    let users = json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "api" }, "spec": spec });
-    demo.sh("node1", &format!("echo '{users}' | kubectl -n rbd-system create -f -"));
+    let deployment =
+        json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "api" }, "spec": spec });
+    demo.sh("node1", &format!("echo '{deployment}' | kubectl -n rbd-system create -f -"));
     demo.kubectl("node1", "-n rbd-system rollout status deployment/api");
     let before = demo.kubectl("node1", "-n rbd-system get pods -o name");
     // This release stores tokens in Secrets.
-    let of_dns = "-n kube-system get secret $(kubectl -n kube-system get sa coredns -o jsonpath={.secrets[0].name})";
-    let token = || demo.kubectl("node1", &format!("{of_dns} -o jsonpath={{.data.token}} | base64 -d"));
-    let opens = |token: &str| {
+    let get_dns_secret =
+        "-n kube-system get secret $(kubectl -n kube-system get sa coredns -o jsonpath={.secrets[0].name})";
+    let token = || demo.kubectl("node1", &format!("{get_dns_secret} -o jsonpath={{.data.token}} | base64 -d"));
+    let is_accepted = |token: &str| {
         demo.try_sh("node1", &format!("kubectl --kubeconfig /dev/null --server https://127.0.0.1:6443 --insecure-skip-tls-verify --token {token} get namespaces")).0 == 0
     };
-    let (former, snapshot) = (token(), demo.directory().join("saved").display().to_string());
-    assert!(opens(&former));
+    let (old_token, snapshot) = (token(), demo.directory().join("saved").display().to_string());
+    assert!(is_accepted(&old_token));
     demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
     let bare = r#"-n kube-system run bare --image registry.k8s.io/pause:3.9 --overrides '{"spec":{"serviceAccountName":"coredns"}}'"#;
     demo.kubectl("node1", bare);
@@ -123,37 +125,41 @@ fn pods_that_mount_the_etcd_secret_get_the_rotated_ca() {
     let killed = demo.spawn(&rotate);
     eventually("the second step signs it again", 3 * LIMIT, || {
         std::thread::sleep(Duration::from_secs(2));
-        let (code, now) = demo.try_sh("node1", &format!("kubectl {of_dns} -o jsonpath={{.data.token}}"));
-        code == 0 && !now.is_empty() && now != STANDARD.encode(&former)
+        let (code, now) = demo.try_sh("node1", &format!("kubectl {get_dns_secret} -o jsonpath={{.data.token}}"));
+        code == 0 && !now.is_empty() && now != STANDARD.encode(&old_token)
     });
     demo.kill_run(killed);
     assert!(demo.settles(&rotate).stdout.contains(secret));
-    assert!(!opens(&former) && opens(&token()));
+    assert!(!is_accepted(&old_token) && is_accepted(&token()));
     let now = demo.kubectl("node1", "-n rbd-system get pods -o name");
     assert!(before.lines().all(|pod| !now.contains(pod)), "{before}{now}");
-    let has = demo.kubectl("node1", "-n rbd-system exec deployment/api -- busybox cat /etcd/ca-file");
-    assert_eq!(has, demo.sh("node1", "cat /etc/kubernetes/pki/etcd-ca.crt"));
+    let mounted_ca = demo.kubectl("node1", "-n rbd-system exec deployment/api -- busybox cat /etcd/ca-file");
+    assert_eq!(mounted_ca, demo.sh("node1", "cat /etc/kubernetes/pki/etcd-ca.crt"));
     demo.assert_plan_is_empty();
 
     let restored = demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
-    assert!(restored.stdout.says(msg!("note-kubernetes-authorities-replaced")) && !opens(&former) && opens(&token()));
+    assert!(
+        restored.stdout.says(msg!("note-kubernetes-authorities-replaced"))
+            && !is_accepted(&old_token)
+            && is_accepted(&token())
+    );
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);
     demo.assert_plan_is_empty();
 }
 
-/// R51-21, with the Secret's files in /root.
+/// R51-21. The Secret's files must be in /root.
 fn workers_reach_etcd_while_a_member_hangs(demo: &Demo) {
-    let puts = |identity: &str| {
+    let can_put = |identity: &str| {
         let put = format!(
             "etcdctl --cacert ca {identity} --command-timeout 2s --endpoints https://127.0.0.1:2379 put /rainbond/a c"
         );
         demo.try_sh("node2", &format!("cd /root; {put}")).0 == 0
     };
-    assert!(!puts(""), "it lends no certificate");
+    assert!(!can_put(""), "it lends no certificate");
     demo.sh("node1", "systemctl kill --signal STOP quorate-kube-etcd");
     eventually("every connection leads to another member", Duration::from_secs(30), || {
-        (0..6).all(|_| puts("--cert cert --key key"))
+        (0..6).all(|_| can_put("--cert cert --key key"))
     });
     demo.sh("node1", "systemctl kill --signal CONT quorate-kube-etcd");
     demo.wait_until_healthy();
@@ -161,7 +167,7 @@ fn workers_reach_etcd_while_a_member_hangs(demo: &Demo) {
 
 fn images_come_through_the_proxy(demo: &Demo) {
     let proxy = TcpListener::bind(format!("{}1:0", demo.prefix())).unwrap();
-    let (address, (sender, asked)) = (proxy.local_addr().unwrap(), mpsc::channel());
+    let (address, (sender, requests)) = (proxy.local_addr().unwrap(), mpsc::channel());
     std::thread::spawn(move || {
         proxy
             .incoming()
@@ -176,17 +182,17 @@ fn images_come_through_the_proxy(demo: &Demo) {
         demo.kubectl("node1", &format!("run {pod} --image={registry}/none:1"));
         eventually("it was tried", LIMIT, || demo.kubectl("node1", &format!("get pod {pod}")).contains("ImagePull"));
     }
-    let lines: Vec<_> = asked.try_iter().collect();
+    let lines: Vec<_> = requests.try_iter().collect();
     assert!(!lines.is_empty() && lines.iter().all(|line| line.starts_with("CONNECT outside.invalid:443")), "{lines:?}");
     demo.kubectl("node1", "run d --image=mirrored.invalid/none:1");
     eventually("the mirror is asked", LIMIT, || {
-        asked.try_iter().any(|line| line.starts_with("HEAD /v2/none/manifests/1"))
+        requests.try_iter().any(|line| line.starts_with("HEAD /v2/none/manifests/1"))
     });
 
     // Quorate's own downloads use the proxy too.
     demo.edit("1.20.3", "1.20.4, programs: 'https://programs.invalid'");
     demo.run(&["apply", "--yes"]).expect(1);
-    assert!(asked.try_iter().any(|line| line.starts_with("CONNECT programs.invalid:443")));
+    assert!(requests.try_iter().any(|line| line.starts_with("CONNECT programs.invalid:443")));
 }
 
 fn the_node_daemon_restarts_with_a_new_binary(demo: &Demo) {

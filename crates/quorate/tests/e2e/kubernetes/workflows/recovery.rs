@@ -16,8 +16,8 @@ fn the_cluster_recovers_from_one_node_and_from_s3() {
     let file = without(&["node4", "node5"]);
     let demo = Demo::with_kubernetes("e2e-kube-recovery", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
     demo.start_pods();
-    for master in ["node1", "node3"] {
-        demo.sh(master, "systemctl stop quorate-kube-etcd; rm -rf /var/lib/quorate-kube-etcd");
+    for node in ["node1", "node3"] {
+        demo.sh(node, "systemctl stop quorate-kube-etcd; rm -rf /var/lib/quorate-kube-etcd");
     }
     refused(&demo, &["apply", "--yes"], "--recover-with");
     assert!(
@@ -31,11 +31,11 @@ fn the_cluster_recovers_from_one_node_and_from_s3() {
     send_snapshots_to(&demo, &store);
     let listed = || demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json();
     eventually("a snapshot is in the store", LIMIT, || !listed()[0].is_null());
-    let (name, former) = (listed()[0]["name"].clone(), demo.api_write());
+    let (name, old_write) = (listed()[0]["name"].clone(), demo.api_write());
     let [snapshot, bundle] = ["saved", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
     demo.run(&["destroy", "--delete-data", "--yes", "demo"]).expect(0);
     demo.settles(&["apply", "--yes", "--from", &bundle]);
-    assert!(!former());
+    assert!(!old_write());
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", name.as_str().unwrap(), &snapshot]).expect(0);
     let restore = ["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot];
     let [pki, moved] = [".pki", ".moved"].map(|suffix| format!("{snapshot}{suffix}"));
@@ -45,15 +45,15 @@ fn the_cluster_recovers_from_one_node_and_from_s3() {
     demo.settles(&restore);
     assert_eq!(demo.secret_value("node2", "survivor"), secret);
     demo.pods_answer("node2", &MASTERS);
-    assert!(former());
+    assert!(old_write());
     demo.assert_plan_is_empty();
 }
 
 fn send_snapshots_to(demo: &Demo, store: &Store) {
     store.make_bucket();
-    let trusted = ["sh", "-c", "cat > /usr/local/share/ca-certificates/store.crt && update-ca-certificates"];
-    for master in MASTERS {
-        demo.lab.exec_with_stdin(master, &trusted, &store.authority()).unwrap();
+    let install_ca = ["sh", "-c", "cat > /usr/local/share/ca-certificates/store.crt && update-ca-certificates"];
+    for node in MASTERS {
+        demo.lab.exec_with_stdin(node, &install_ca, &store.authority()).unwrap();
     }
     let key = demo.directory().join("store-key");
     fs::write(&key, "key").and_then(|()| fs::set_permissions(&key, Permissions::from_mode(0o600))).unwrap();

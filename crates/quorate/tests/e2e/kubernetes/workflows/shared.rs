@@ -1,4 +1,4 @@
-//! Kubernetes in the cluster's own etcd.
+//! Kubernetes stores its data in the cluster's own etcd (`etcd: shared`).
 
 use lab::Release;
 

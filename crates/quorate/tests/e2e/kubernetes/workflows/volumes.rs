@@ -10,25 +10,25 @@ use crate::kubernetes::site::{LIMIT, MASTERS};
 use crate::messages::msg;
 use crate::support::{Demo, eventually};
 
-fn claim(demo: &Demo, master: &str, name: &str, mut spec: Value) {
+fn claim(demo: &Demo, node: &str, name: &str, mut spec: Value) {
     (spec["accessModes"], spec["resources"]) = (json!(["ReadWriteMany"]), json!({ "requests": { "storage": "1Gi" } }));
     let claim =
         json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": name }, "spec": spec });
-    demo.create(master, &claim.to_string());
+    demo.create(node, &claim.to_string());
 }
 
 #[track_caller]
-fn await_output(demo: &Demo, master: &str, words: &str, wanted: &str) {
-    eventually(&format!("{words}: {wanted}"), LIMIT, || {
+fn await_output(demo: &Demo, node: &str, args: &str, wanted: &str) {
+    eventually(&format!("{args}: {wanted}"), LIMIT, || {
         std::thread::sleep(Duration::from_secs(1));
-        demo.try_sh(master, &format!("timeout 10 kubectl {words}")).1.contains(wanted)
+        demo.try_sh(node, &format!("timeout 10 kubectl {args}")).1.contains(wanted)
     });
 }
 
 /// Asserts that a claim of this class, or of the default class, is bound.
-pub fn binds(demo: &Demo, master: &str, name: &str, class: Option<&str>) {
-    claim(demo, master, name, json!({ "storageClassName": class }));
-    await_output(demo, master, &format!("get pvc {name}"), "Bound");
+pub fn binds(demo: &Demo, node: &str, name: &str, class: Option<&str>) {
+    claim(demo, node, name, json!({ "storageClassName": class }));
+    await_output(demo, node, &format!("get pvc {name}"), "Bound");
 }
 
 #[test]
@@ -49,8 +49,13 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
     demo.run(&["storage", "backup"]).expect(0);
     demo.run(&["storage", "restore", "latest", "--path", "kube-volumes", "--as", "back"]).expect(0);
     assert_eq!(demo.sh("node3", "cat /shared/back/kube-volumes/default_data_*/part/file"), "kept\n");
-    let reads = |demo: &Demo, master| {
-        await_output(demo, master, "exec deployment/keeps -- busybox cat /data/part/file /part/file", "kept\nkept");
+    let await_data = |demo: &Demo, control_node| {
+        await_output(
+            demo,
+            control_node,
+            "exec deployment/keeps -- busybox cat /data/part/file /part/file",
+            "kept\nkept",
+        );
     };
 
     let node = demo.kubectl("node1", "get pods -o jsonpath={.items[0].spec.nodeName}");
@@ -61,11 +66,11 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
         "get pods -o jsonpath=restarts={.items[0].status.containerStatuses[0].restartCount}",
         "restarts=1",
     );
-    reads(&demo, "node1");
+    await_data(&demo, "node1");
 
-    let other = MASTERS.into_iter().find(|master| *master != node).unwrap();
+    let other = MASTERS.into_iter().find(|control_node| *control_node != node).unwrap();
     demo.lab.kill(&node).unwrap();
-    reads(&demo, other);
+    await_data(&demo, other);
     binds(&demo, other, "later", Some("shared"));
     demo.lab.start(&node).unwrap();
     demo.wait_until_healthy();

@@ -1,4 +1,4 @@
-//! A gateway leaves a cluster whose certificates browsers trust.
+//! Removing a gateway from a cluster whose root CA browsers trust.
 
 use std::io::{BufRead, BufReader};
 use std::process::Command;
@@ -26,16 +26,16 @@ spec:
 const TRUSTED: &str = "/etc/quorate/pki/ca.crt";
 
 #[test]
-fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
+fn hosts_reject_a_removed_gateways_certificate_and_browsers_keep_their_root_ca() {
     let demo = Demo::of_options(FILE, lab::Options { bare: false, ..crate::support::options("e2e-gateway-leaves", 3) });
     demo.apply().expect(0);
     demo.sh("node1", &format!("cp {TRUSTED} /root/browser.crt"));
-    let pose = "cd /root; cp /etc/quorate/gateway/issued/gateway.* .; \
+    let impersonate = "cd /root; cp /etc/quorate/gateway/issued/gateway.* .; \
         systemd-run -q -d openssl s_server -www -accept 8443 -key gateway.key -cert gateway.crt -cert_chain gateway.crt";
-    demo.sh("node3", pose);
+    demo.sh("node3", impersonate);
     let accepts = |roots: &str, server: &str| {
-        let ask = "openssl s_client -verify_return_error -verify_hostname platform.example.com";
-        demo.try_sh("node1", &format!("{ask} -CAfile {roots} -connect {server} </dev/null")).0 == 0
+        let s_client = "openssl s_client -verify_return_error -verify_hostname platform.example.com";
+        demo.try_sh("node1", &format!("{s_client} -CAfile {roots} -connect {server} </dev/null")).0 == 0
     };
     let (copy, gateways) = (format!("{}:8443", demo.address("node3")), format!("{}:443", demo.platform_vip()));
     eventually("the copy is accepted", Duration::from_secs(10), || accepts(TRUSTED, &copy));
@@ -70,10 +70,10 @@ fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
 
 /// Interrupts a CA rotation in its last step. Returns false if it finished before the signal arrived.
 fn interrupt_last_rotation_step(demo: &Demo) -> bool {
-    let (said, says) = std::io::pipe().unwrap();
-    let words = ["secret", "rotate", "--authorities", "--keep-outside", "--yes"];
-    let mut rotate = demo.command(&words).stdout(says.try_clone().unwrap()).stderr(says).spawn().unwrap();
-    let mut lines = BufReader::new(said).lines().map(Result::unwrap);
+    let (reader, writer) = std::io::pipe().unwrap();
+    let args = ["secret", "rotate", "--authorities", "--keep-outside", "--yes"];
+    let mut rotate = demo.command(&args).stdout(writer.try_clone().unwrap()).stderr(writer).spawn().unwrap();
+    let mut lines = BufReader::new(reader).lines().map(Result::unwrap);
     lines
         .find(|line| line.says(msg!("note-authority-forget")))
         .and_then(|_| lines.find(|line| line.contains('✔')))

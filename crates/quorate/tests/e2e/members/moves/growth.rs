@@ -15,35 +15,35 @@ const SUMS: &str =
     "cd /grdata && find old -type f | sort | xargs sha256sum; stat -c '%n %a %u:%g' . $(find old busy -type d | sort)";
 
 #[test]
-fn a_volume_grows_and_no_host_misses_a_file() {
+fn adding_a_replica_set_keeps_all_files_visible_on_every_host() {
     cases([false, true], 1).into_iter().for_each(grows);
 }
 
-fn grows(cut_off: bool) {
+fn grows(is_interrupted: bool) {
     let mut demo = fresh("e2e-growth", &(FILE.replace(", arbiters: [node3]", "") + SERVICE), 6);
     demo.edit("cat /grdata/note", "ls /grdata");
     demo.apply().expect(0);
     demo.sh("node4", "for d in $(seq 8); do mkdir -p /grdata/old/$d/in; for f in $(seq 8); do head -c 9000 /dev/urandom > /grdata/old/$d/in/$f; done; done");
     demo.sh("node4", "cd /grdata; mkdir busy; chown 1000:50 . old/[1-4]; chmod 2775 . old/[3-6]");
     // Looks up directories continuously, from the start of each mount.
-    let looks = "systemd-run -q sh -c 'while sleep 0.1; do mkdir -p /grdata/busy /grdata/old/5/in; done'";
-    ["node1", "node4"].into_iter().for_each(|host| drop(demo.sh(host, looks)));
+    let lookup_loop = "systemd-run -q sh -c 'while sleep 0.1; do mkdir -p /grdata/busy /grdata/old/5/in; done'";
+    ["node1", "node4"].into_iter().for_each(|host| drop(demo.sh(host, lookup_loop)));
     let (sums, first) = (demo.sh("node4", SUMS), std::fs::read_to_string(demo.file()).unwrap());
 
     let both = ["node5", "node6"].map(|host| format!("{host}={}", demo.address(host)));
     assert_ne!(demo.run(&["node", "add", &both[0], "--roles", "storage"]).code, 0, "one host is no replica set");
-    let said = demo.run(&["node", "add", &both.join(","), "--roles", "storage"]).stdout;
-    assert!(said.says(msg!("note-plan-growth", sets = 2)) && !said.says(msg!("plan-summary")), "{said}");
+    let output = demo.run(&["node", "add", &both.join(","), "--roles", "storage"]).stdout;
+    assert!(output.says(msg!("note-plan-growth", sets = 2)) && !output.says(msg!("plan-summary")), "{output}");
     demo.run(&["apply", "--yes", "--only", "node1"]);
     demo.sh("node1", "findmnt /grdata");
-    if cut_off {
+    if is_interrupted {
         interrupt_growth(&mut demo);
     }
     // The service's new version needs the mount, so `apply` must not wait for it while the volume is unmounted.
     demo.edit("ls /grdata", "ls -a /grdata");
-    let begun = Instant::now();
+    let started = Instant::now();
     demo.apply().expect(0);
-    assert!(begun.elapsed() < 2 * LIMIT);
+    assert!(started.elapsed() < 2 * LIMIT);
     demo.assert_plan_is_empty();
     assert_eq!(demo.storage(), (json!("healthy"), json!(1)));
     for host in ["node1", "node4", "node6", "node1", "node4", "node6"] {
@@ -51,7 +51,8 @@ fn grows(cut_off: bool) {
         assert_eq!(demo.sh(host, SUMS), sums, "{host}");
     }
 
-    let kept = |host: &str, path: &str| demo.sh(host, &format!("find {BRICK}/{path} -type f -size +0")).lines().count();
+    let file_count =
+        |host: &str, path: &str| demo.sh(host, &format!("find {BRICK}/{path} -type f -size +0")).lines().count();
     let write = |path: &str| {
         demo.sh(
             "node3",
@@ -59,8 +60,8 @@ fn grows(cut_off: bool) {
         )
     };
     write("new");
-    let (former, further) = (kept("node1", "new"), kept("node5", "new"));
-    assert!(former > 0 && further > 0 && former + further == 40, "{former} and {further}");
+    let (in_old_set, in_new_set) = (file_count("node1", "new"), file_count("node5", "new"));
+    assert!(in_old_set > 0 && in_new_set > 0 && in_old_set + in_new_set == 40, "{in_old_set} and {in_new_set}");
     demo.sh("node5", "mv /grdata/old/1 /grdata/new/moved; rm -r /grdata/old/2");
     eventually("others see that", LIMIT, || demo.sh("node2", "cd /grdata; ls old new/moved/in | wc -w") == "16\n");
     // New files in an old directory go to the new replica set when the old set is nearly full.
@@ -69,19 +70,19 @@ fn grows(cut_off: bool) {
     // A client queries the bricks' free space once per second, while it creates a file.
     eventually("it has seen that they are full", LIMIT, || {
         demo.sh("node3", "echo 1 > $(mktemp -p /grdata/old/4)");
-        kept("node5", "old/4") > 0
+        file_count("node5", "old/4") > 0
     });
     write("old/3");
-    assert_eq!(kept("node5", "old/3"), 40);
+    assert_eq!(file_count("node5", "old/3"), 40);
     assert_eq!(demo.sh("node6", "cat /grdata/old/3/new* | wc -l"), "40\n");
     ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, "rm /srv/glusterfs/full")));
 
-    // One host of each set.
-    let users = FileClients::start(&demo, "grown", &ALL[1..]);
+    // Loses one host of each replica set.
+    let clients = FileClients::start(&demo, "grown", &ALL[1..]);
     demo.lab.kill_all(&["node1", "node5"]).unwrap();
-    users.await_writes(&demo, "");
+    clients.await_writes(&demo, "");
     demo.lab.start_all(&["node1", "node5"]).unwrap();
-    users.stop(&demo, "");
+    clients.stop(&demo, "");
     demo.await_healed(["node1", "node2"]);
     demo.await_healed(["node5", "node6"]);
 
@@ -97,18 +98,18 @@ fn grows(cut_off: bool) {
 /// One host still has the old mount after the others have unmounted, and is then lost.
 fn interrupt_growth(demo: &mut Demo) {
     demo.lab.kill("node3").unwrap();
-    let said = demo.apply();
-    assert!((said.stdout + &said.stderr).says(msg!("note-growth-needs-all")));
+    let output = demo.apply();
+    assert!((output.stdout + &output.stderr).says(msg!("note-growth-needs-all")));
     demo.sh("node1", "findmnt /grdata");
     demo.lab.start("node3").unwrap();
-    let stays = "mkdir /run/systemd/system/quorate-mount.service.d; \
+    let block_unmount = "mkdir /run/systemd/system/quorate-mount.service.d; \
         printf '[Unit]\\nRefuseManualStop=yes\\n' > /run/systemd/system/quorate-mount.service.d/stays.conf; systemctl daemon-reload";
-    demo.sh("node2", stays);
+    demo.sh("node2", block_unmount);
     assert_ne!(demo.apply().code, 0);
     demo.lab.kill_all(&["node1", "node2"]).unwrap();
     demo.lab.start("node1").unwrap();
-    let said = demo.apply();
-    assert!((said.stdout + &said.stderr).says(msg!("note-growth-unproved", absent = "*node2")));
+    let output = demo.apply();
+    assert!((output.stdout + &output.stderr).says(msg!("note-growth-unproved", absent = "*node2")));
     for host in ["node1", "node3", "node4", "node5"] {
         assert_ne!(demo.try_sh(host, "findmnt /grdata").0, 0, "{host}");
     }

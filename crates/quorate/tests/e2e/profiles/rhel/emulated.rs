@@ -22,7 +22,7 @@ fn denials(demo: &Demo) -> BTreeMap<String, String> {
     journal.lines().map(|line| (kind(line), line.to_owned())).collect()
 }
 
-/// `baseline`: what the policy denies to the host's own services.
+/// `baseline` has the denials from before the deployment.
 fn assert_healthy(demo: &Demo, baseline: &BTreeMap<String, String>) {
     eventually("the cluster is healthy", LIMIT, || demo.run(&["status"]).code == 0);
     assert!(demo.run(&["status"]).stdout.says(msg!("note-status-engines-verified", hosts = "node1*")));
@@ -36,7 +36,7 @@ fn assert_healthy(demo: &Demo, baseline: &BTreeMap<String, String>) {
 }
 
 #[test]
-fn an_enforcing_host_is_healthy_after_apply_a_relabel_and_a_reboot() {
+fn a_selinux_enforcing_host_is_healthy_after_apply_relabel_and_reboot() {
     let image = image().display().to_string();
     let mut demo = Demo::with_profile(Profile::Selinux, "e2e-selinux", EXAMPLE, 1);
     demo.edit("  networks:\n", "  time: {}\n  networks:\n");

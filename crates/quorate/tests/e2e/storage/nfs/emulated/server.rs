@@ -50,7 +50,7 @@ fn fails(demo: &Demo, command: &[&str], expected: Expected) {
 }
 
 #[test]
-fn it_serves_only_its_clients_survives_restarts_and_keeps_its_files() {
+fn the_nfs_server_admits_only_its_clients_and_keeps_files_across_restarts() {
     let mut demo = lab("e2e-nfs-server", FILE, &[SERVER, CLIENT]);
     install_server(&demo, SERVER);
     demo.apply().expect(0);
@@ -63,7 +63,7 @@ fn it_serves_only_its_clients_survives_restarts_and_keeps_its_files() {
     assert!(denied.contains("NFS4ERR_ACCESS"), "a host without a mount is no client: {denied}");
 
     locks_survive_restarts(&mut demo);
-    it_is_a_single_point_of_failure(&demo);
+    the_server_is_a_single_point_of_failure(&demo);
     a_missing_directory_is_not_recreated(&demo);
 
     demo.edit("systemDisk: true", "systemDisk: true, directory: /srv/other");
@@ -98,7 +98,7 @@ fn locks_survive_restarts(demo: &mut Demo) {
     assert_eq!(demo.sh(SERVER, &format!("cat {FILES}/log")), demo.sh(CLIENT, "cut -d ' ' -f 1 /tmp/log"));
 }
 
-fn it_is_a_single_point_of_failure(demo: &Demo) {
+fn the_server_is_a_single_point_of_failure(demo: &Demo) {
     eventually("no failure is tolerated", LIMIT, || demo.storage() == (json!("healthy"), json!(0)));
     fails(demo, &["node", "reboot", SERVER, "--yes"], msg!("note-stop-loses"));
     let fault = "stop nfs node2";
@@ -116,7 +116,7 @@ fn a_missing_directory_is_not_recreated(demo: &Demo) {
 }
 
 #[test]
-fn its_host_is_replaced_only_after_the_files_are_copied() {
+fn the_nfs_host_is_replaced_only_after_its_files_are_copied() {
     let demo = lab("e2e-nfs-replace", FILE, &[SERVER, CLIENT, "node4"]);
     [SERVER, "node4"].into_iter().for_each(|host| install_server(&demo, host));
     demo.apply().expect(0);
@@ -138,7 +138,7 @@ fn its_host_is_replaced_only_after_the_files_are_copied() {
 }
 
 #[test]
-fn it_runs_from_the_engine_image() {
+fn the_nfs_server_runs_from_the_engine_image() {
     let file = FILE.replace("    - { name: node3, address: 10.88.0.13, roles: [compute] }\n", "");
     let image = image_for("nfs-server", &[&file]);
     let demo = lab("e2e-nfs-image", &file, &[SERVER]);
